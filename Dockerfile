@@ -1,5 +1,5 @@
 # Debian with Piccolo in /usr/local: docker build -t piccolo .
-# Add your programs in an image that begins with `FROM piccolo`. docs/guide/campaigns.md has an example.
+# Add your programs in an image that begins with `FROM piccolo`. docs/guide/ci.md has an example.
 FROM debian:12 AS build
 COPY . /piccolo
 RUN /piccolo/dev package tarball

@@ -22,9 +22,9 @@ Task<void> pay(Env& env, std::vector<HostPort> members) {
   if (paid) {
     env.log.info("The bank has replied {}", *paid);
   } else if (replication::may_have_been_executed(paid.error())) {
-    env.log.error("Check the balance before you pay again: {}", in_words(paid.error()));
+    env.log.error("Check the balance before you pay again: {}", format_error(paid.error()));
   } else {
-    env.log.error("Nothing was paid: {}", in_words(paid.error()));
+    env.log.error("Nothing was paid: {}", format_error(paid.error()));
   }
   scope.cancel();
   co_await scope.join();

@@ -68,7 +68,7 @@ NOTES = {
     "stress": "It is a short form of [`piccolo run sim`](#sim), and takes that command's options, with the defaults below. "
               "Put all options before the `--`. The commands `replay`, `shrink`, `when`, `debug` and `diff` can go "
               "there too. See [Find the race in a flaky test](../guide/stress.md).",
-    "merge": "See [Continuous integration](../guide/campaigns.md#continuous-integration).",
+    "merge": "See [Continuous integration](../guide/ci.md#shards).",
     "replay": "See [Replaying a run](../guide/replay.md), and [Exports](exports.md) for the files that it can write.",
     "shrink": "See [Shrinking](../guide/shrinking.md).",
     "when": "See [the guide to `when`](../guide/shrinking.md#finding-the-moment-that-decided-a-failure).",

@@ -1,4 +1,4 @@
-"""Runs the recipes in docs/guide/campaigns.md, the action and the release workflow. Only the services are stand-ins."""
+"""Runs the recipes in docs/guide/ci.md, the action and the release workflow. Only the services are stand-ins."""
 
 import hashlib
 import os
@@ -11,7 +11,7 @@ import xml.etree.ElementTree as ET
 import yaml
 from support import PROGRAMS, SOURCES, Case, main
 
-PAGE = (SOURCES / "docs/guide/campaigns.md").read_text(encoding="utf-8")
+PAGE = (SOURCES / "docs/guide/ci.md").read_text(encoding="utf-8")
 GITHUB, GITLAB = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
 PROJECT = 'duration = "1s"\n[node.db]\nrun = "sleep 1000"\n[client.c]\nrun = "sh client.sh"\n[faults]\nkinds = "none"\n'
 VERSION = re.search(r"project\(piccolo VERSION (\S+)", (SOURCES / "CMakeLists.txt").read_text(encoding="utf-8"))[1]

@@ -40,7 +40,8 @@ int run_status_command(const StatusOptions& options) {
 
 void add_status_command(args::Command& app, int& exit_code, const char* name) {
   args::Command* const command = app.add_subcommand(
-      name, "Show the members of a store; exit with 0 if each votes and accepts a write");
+      name,
+      "Show the members of a store; exit with 0 if every member is a voter and accepts a write");
   const auto options = std::make_shared<StatusOptions>();
   add_store_options(*command, options->store);
   command->add_flag("--json", options->json, "Print the result as JSON");

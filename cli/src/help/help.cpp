@@ -8,7 +8,7 @@
 namespace piccolo::cli {
 namespace {
 
-constexpr std::string_view node_group = "Run a node, for real or in the simulator";
+constexpr std::string_view node_group = "Run a node, in production or in the simulator";
 constexpr std::string_view programs_group = "Test your programs";
 constexpr std::string_view built_in_group =
     "More for the built-in worlds (for your piccolo.toml, use `piccolo run COMMAND`)";

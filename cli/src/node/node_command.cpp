@@ -81,10 +81,10 @@ int run_node_command(const NodeOptions& options) {
 }  // namespace
 
 void add_node_command(args::Command& app, int& exit_code) {
-  args::Command* const command = app.add_subcommand(
-      "node",
-      "Run a real node until SIGINT, SIGTERM or SIGHUP: it echoes messages, discovers peers and "
-      "reconnects, as config.toml says, or is a member of the store");
+  args::Command* const command =
+      app.add_subcommand("node",
+                         "Run an echo node or a store member on real sockets, as configured in "
+                         "config.toml, until SIGINT, SIGTERM or SIGHUP");
   const auto options = std::make_shared<NodeOptions>();
   const auto add = [&](const char* names, auto& value, const char* what, const char* type) {
     return command->add_option(names, value, what)->type_name(type);

@@ -55,7 +55,9 @@ void add_cache_command(args::Command& app, int& exit_code) {
   args::Command* const command =
       app.add_subcommand("cache", "Show the size of the cache, or clear it");
   const auto clears = std::make_shared<bool>(false);
-  command->add_flag("--clear", *clears, "Remove the decoded programs and the results of `init`");
+  command->add_flag(
+      "--clear", *clears,
+      "Remove the cached results of decoding executables and of running `init` commands");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([clears, &exit_code] {
     if (const os::DiskCache& cache = os::DiskCache::of_user(); *clears && !cache.clear()) {

@@ -262,14 +262,14 @@ class BundleExtension final : public programs::ProgramsExtension {
     };
     if (command.get_option_no_throw("--scenario") == nullptr) return;
     add("--with", "DIR",
-        "Lay this directory with new code over the project in the bundle; FILE:/PATH replaces any "
-        "path, and :/PATH removes it; repeatable");
+        "Overlay the bundle's project with this directory, to test new code. FILE:/PATH replaces "
+        "one path in the bundle, and :/PATH removes it; repeatable");
     if (command.get_option_no_throw("--out") == nullptr) return;
     add("--bundle-exclude", "PATTERN",
         "Leave matching files out of the bundles of --out; repeatable");
     add("--bundle-include", "PATTERN",
-        "Put matching files, or the secret of this name, into them, although they are private or "
-        "secret; repeatable");
+        "Include matching private files, or the secret with this name, in the bundles of --out; "
+        "repeatable");
     command
         .add_flag_callback(
             "--no-bundle", [&flags] { flags["--no-bundle"] = {""}; }, "Write no bundles")

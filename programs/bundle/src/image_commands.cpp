@@ -170,8 +170,8 @@ void expect_images_in(const BundleTree& bundle, sim::Programs programs) {
 
 void add_pull_command(args::Command& app, int& exit_code,
                       const programs::ProgramsExtension& extension) {
-  args::Command* const command =
-      app.add_subcommand("pull", "Get the images of piccolo.toml, and pin their digests");
+  args::Command* const command = app.add_subcommand(
+      "pull", "Download the images that piccolo.toml names, and pin their digests");
   const auto flags = std::make_shared<sim::WorldFlags>();
   programs::add_program_flags(*command, flags->of_extensions, "");
   command->get_option("--file")
@@ -179,7 +179,8 @@ void add_pull_command(args::Command& app, int& exit_code,
       ->description("File that names the images; piccolo.lock is beside it")
       ->default_str(programs::default_program_file);
   const auto updates = std::make_shared<bool>(false);
-  command->add_flag("--update", *updates, "Get what each tag means now, and replace its pin");
+  command->add_flag("--update", *updates,
+                    "Download the image that each tag points to now, and pin that instead");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([flags, updates, &extension, &exit_code] {
     pull_images(*flags, *updates, extension);

@@ -235,7 +235,8 @@ void add_program_flags(args::Command& command, sim::ExtensionFlags& flags,
       "Program that must exit with 0 once the faults end; printing `@fail NAME: text` fails the "
       "seed; repeatable");
   add("--stress", "COMMAND",
-      "Test that runs alone, under many schedules; `stress -- COMMAND` is short for it");
+      "Test program to run by itself under many thread schedules; `stress -- COMMAND` is short for "
+      "it");
 }
 
 void FileExtension::add_commands(args::Command& app, int& exit_code,

@@ -1,6 +1,6 @@
 #pragma once
 
-// The lines of docs/guide/checks.md, except `@fail`: a keyword and its fields.
+// The lines of docs/reference/checks.md, except `@fail`: a keyword and its fields.
 
 #include <cstddef>
 #include <expected>

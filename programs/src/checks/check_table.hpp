@@ -1,6 +1,6 @@
 #pragma once
 
-// One row for each keyword of docs/guide/checks.md, except `@fail`.
+// One row for each keyword of docs/reference/checks.md, except `@fail`.
 
 #include <cstddef>
 #include <cstdint>

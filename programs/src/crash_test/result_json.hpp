@@ -1,6 +1,6 @@
 #pragma once
 
-// The result of a crash test for `--json`; docs/guide/crash-test.md lists the keys.
+// The result of a crash test for `--json`; docs/reference/programs.md lists the keys.
 
 #include <set>
 #include <span>

@@ -28,11 +28,10 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   add_log_flags(*command, flags->log);
   add_output_flags(*command, *flags);
   add_export_flags(*command, flags->exports, program.worlds);
-  command->add_flag(
-      "--as-test", flags->as_test,
-      "Use the repro file as a regression test: exit with 0 only if nearby runs pass too, the "
-      "faults "
-      "had an effect and the checks ran; with `expect = \"breaks\"`, only while it still fails");
+  command->add_flag("--as-test", flags->as_test,
+                    "Use the repro file as a regression test. It passes only if the run and its "
+                    "nearby runs pass, the faults had an effect and the checks ran. With `expect = "
+                    "\"breaks\"`, it passes only while the run still fails");
   command
       ->add_flag("--only-trace-hash", flags->only_trace_hash,
                  "For the determinism check of a campaign")
@@ -40,16 +39,16 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   if (command->get_option_no_throw("--nearby-runs") == nullptr) {  // a parameter of the world
     command
         ->add_option("--nearby-runs", flags->nearby_runs,
-                     "Runs with other moments, losses and schedules to try if the repro file's own "
-                     "run passes")
+                     "If the repro file's own run passes, try this many nearby runs, which vary "
+                     "the timing of the faults, the lost packets and the schedule")
         ->type_name("N")
         ->default_str("16 to 400 with --as-test, else a quarter");
   }
   if (command->get_option_no_throw("--follow") == nullptr) {
     command
         ->add_option("--follow", flags->follow,
-                     "Print the messages, file writes and faults on the path of this text, in "
-                     "place of the log")
+                     "Instead of the log, print the messages and file writes that contain this "
+                     "text, and the faults that affected them")
         ->type_name("TEXT")
         ->default_str("none");
   }

@@ -76,7 +76,8 @@ void add_scenario_command(args::Command& app, int& exit_code, const Application&
   add_action(*command, "keys", "List the keys of a scenario file")->callback(&show_keys);
   const auto name = std::make_shared<std::string>();
   args::Command* const shown =
-      add_action(*command, "show", "Print a built-in scenario, or a file as it is understood");
+      add_action(*command, "show",
+                 "Print a built-in scenario, or the settings that a scenario file results in");
   shown->add_option("NAME", *name, "Name of the scenario, or a file")->type_name("")->required();
   shown->callback([name, &program] { show(*name, program.worlds); });
   const auto flags = std::make_shared<CheckFlags>();

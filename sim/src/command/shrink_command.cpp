@@ -162,7 +162,7 @@ void add_shrink_command(args::Command& app, int& exit_code, const Application& p
       ->type_name("FILE")
       ->default_str("standard output");
   add_cpu_budget_flag(*command, flags->time_budget,
-                      "CPU time per job after which to write the best result so far",
+                      "CPU time for each worker; when it is used up, write the best result so far",
                       program.worlds);
   command->add_option("--jobs", flags->jobs, "Worker processes; 0 for one per CPU")
       ->type_name("N")

@@ -331,14 +331,14 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
                 "Run all seeds, however many fail; the default for shards")
       ->excludes(most);
   add("--seed-timeout", flags.patience,
-      "CPU time, plus time blocked in real system calls, after which a run is unfinished, or hung "
-      "if it makes no progress; `none` for no limit",
+      "Limit for one run, in CPU time plus time blocked in real system calls, or `none`. A run "
+      "that exceeds it is reported as unfinished, or as hung if it makes no progress",
       "TIME", flags.patience);
   command.add_old_option("--seed-patience", "--seed-timeout");
   const std::string check = unless_parameter("--check-determinism", "--check", worlds);
   add(check, flags.check,
-      "Seeds to run twice as a determinism check: none, all, or a percentage, which includes the "
-      "first ten",
+      "Which seeds to run twice to check determinism: none, all, or a percentage. A percentage "
+      "always includes the first ten seeds",
       "PERCENT", "the first seed, then 1%");
   command.add_old_option("--check", check);
   add("--jsonl", flags.jsonl, "Write the campaign log as JSON Lines, for `merge` and scripts",
@@ -349,7 +349,8 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
       "$PICCOLO_OUT also sets it",
       "DIR", "none");
   add("--shrink-budget", flags.shrink_budget,
-      "CPU time per job that --out spends shrinking each group", "TIME", flags.shrink_budget);
+      "CPU time that each worker spends on shrinking one failure group for --out", "TIME",
+      flags.shrink_budget);
   command.add_flag("--strict", flags.strict,
                    "Exit with 6 if there is no check or the checks cannot fail, a named fault kind "
                    "(in a C++ world, any kind) had no effect, a `sometimes` condition never held, "

@@ -99,12 +99,12 @@ void add_flags(args::Command& command, WhenFlags& flags, std::span<const WorldDe
     command.add_option(name, value, what)->type_name(type)->default_str(value);
   };
   add("--points", flags.points,
-      "Moments to test first; more are added where the failure rate rises", "N");
+      "Number of moments to test at first; more are added where the failure rate rises", "N");
   add("--continuations", flags.continuations,
-      "Runs that continue from each moment with new random choices", "N");
+      "Number of runs that continue from each moment with new random choices", "N");
   add("--jobs", flags.jobs, "Worker processes; 0 for one per CPU", "N");
   add_cpu_budget_flag(command, flags.time_budget,
-                      "CPU time per job after which no new runs are started; `none` for no limit",
+                      "CPU time for each worker, or `none`; when it is used up, no new runs start",
                       worlds);
   command.add_flag("--json", flags.json, "Print the result as JSON");
   add_no_fork_flag(command, flags.no_fork);

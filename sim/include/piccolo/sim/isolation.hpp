@@ -1,6 +1,6 @@
 #pragma once
 
-// The isolation levels that transactions are checked against (docs/guide/checks.md).
+// The isolation levels that transactions are checked against (docs/reference/checks.md).
 
 #include <array>
 #include <cstdint>

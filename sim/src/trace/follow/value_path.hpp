@@ -1,7 +1,7 @@
 #pragma once
 
 // The path of a value through a run: the messages and files that contained it, and the faults that
-// hit them. docs/guide/replay.md describes it.
+// hit them. docs/reference/replay.md describes it.
 
 #include <cstddef>
 #include <memory>

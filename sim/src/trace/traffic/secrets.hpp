@@ -1,7 +1,7 @@
 #pragma once
 
 // Masks passwords, tokens and cookies by the names before them, and the passwords of URLs.
-// docs/guide/replay.md lists the rules.
+// docs/reference/secrets.md lists the rules.
 
 #include <cstdint>
 #include <optional>

@@ -8,7 +8,7 @@
 // names, and the files of this machine. What it changes is on its simulated disk (`Env::storage`).
 // None of its system calls reaches the kernel. The lines that it writes are in the log of the run.
 //
-// Needs x86-64 and Linux 5.9. docs/guide/existing-programs.md lists what programs can use.
+// Needs x86-64 and Linux 5.9. docs/reference/programs.md lists what programs can use.
 
 #include <chrono>
 #include <cstdint>
