@@ -34,7 +34,7 @@ list(REMOVE_ITEM pages docs/start/likes.md)  # it downloads Boost: ./dev test-lo
 foreach(page IN LISTS pages notes ITEMS README.md)
   set(path ${PROJECT_SOURCE_DIR}/${page})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
-  file(STRINGS ${path} checked REGEX "^ *```((sh|bash|shell|console)$|[a-z]+ (exit|sample|file|excerpt|source)=)" ENCODING UTF-8)
+  file(STRINGS ${path} checked REGEX "^ *```((sh|bash|shell|console|cpp)$|[a-z]+ (exit|sample|file|excerpt|source)=)" ENCODING UTF-8)
   if(NOT checked)
     continue()
   endif()

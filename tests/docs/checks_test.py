@@ -115,7 +115,8 @@ class Pages(WithFiles):
 
     def test_only_tutorials_must_be_checked_in_full(self):
         self.assertEqual(self.follow(block("toml", "a = 1") + block("sh not-run=needs root", "false") + COMPILE, False), 1)
-        for page in (block("sh", "false"), block("sh not-run", "true"), block("bash", "true"), block("toml fiel=a", "a = 1")):
+        for page in (block("sh", "false"), block("sh not-run", "true"), block("bash", "true"), block("cpp", "int x;"),
+                     block("toml fiel=a", "a = 1")):
             with self.subTest(page), self.assertRaises(Failure):
                 self.follow(page, False)
 

@@ -19,8 +19,9 @@ Needs Debian's python3-markdown-it. The words after the language of a code block
                 must occur somewhere, with any numbers. Elsewhere than on Debian 12, indented lines need not
   not-run=REASON  commands that no test can run here, such as those of systemd
 
-Other blocks are illustrations, which are not checked. The README and docs/start may have neither those nor `not-run`; their
-commands that cannot run here are listed in elsewhere.toml.
+Other blocks are illustrations, which are not checked. A block of C++ is never an illustration: it must come from a file that is
+compiled. The README and docs/start may have neither illustrations nor `not-run`; their commands that cannot run here are listed in
+elsewhere.toml.
 
 All commands of a page run in one bash. If one ends with `&`, the test waits until it has printed the shown lines, and stops it
 at the end of the page. /usr/local stands for PREFIX, and /home/me for the empty directory. A later command must compile each C++
@@ -144,7 +145,7 @@ class Reader:
         if kind == "not-run" and value:
             print(f"not run: {value}", flush=True)
             return True
-        return not kind and language not in ("sh", "console", "bash", "shell", "")
+        return not kind and language not in ("sh", "console", "bash", "shell", "cpp", "")
 
     def write(self, language, kind, name, text, paragraph):
         file = self.shell.directory() / name

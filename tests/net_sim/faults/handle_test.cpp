@@ -75,6 +75,28 @@ TEST_CASE("a crash and a power loss are healed by a restart") {
   CHECK(lab.world.running(lab.process));
 }
 
+TEST_CASE("the example in docs/reference/faults.md does what its comments say") {
+  using namespace std::chrono_literals;
+  Served lab;
+  World& world = lab.world;
+  const HostId a = lab.client;
+  const HostId b = lab.server;
+  const HostId host = world.add_host("other");
+  const ProcessId process = lab.process;
+
+  InjectedFault fault = world.inject(Loss{a, b, 200'000});  // loses 20% in one direction
+  fault.heal();                                             // the destructor heals it too
+  world.inject(Pause{process}).heal_at(TimePoint(3s));      // the world heals it at 3 s
+  world.inject(Split{{host}}).detach();                     // is never healed
+  world.inject(ClockStep{host, -3s});  // happens at once, so there is no handle
+  world.at(TimePoint(5s), [&] { world.inject(Cut{a, b}).detach(); });  // begins at 5 s
+
+  lab.run_for(4s);
+  CHECK(reaches(lab));
+  lab.run_for(2s);
+  CHECK_FALSE(reaches(lab));
+}
+
 TEST_CASE("a handle may be destroyed after its world and its programs") {
   InjectedFault cut;
   InjectedFault crash;
