@@ -212,7 +212,7 @@ void TestCases::explain(const RunProcesses::Client& client, std::span<const Fail
   add("the message is none of the `outages`; before you add a pattern, make sure that the test "
       "checks the status of each request");
   if (!name.empty())
-    add(fmt::format("if the test is at fault, add {} to `known`; seeds then go on after it",
+    add(fmt::format("if the bug is in the test, add {} to `known`; seeds then go on after it",
                     as_toml_pattern(exact_pattern(name))));
 }
 
