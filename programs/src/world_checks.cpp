@@ -9,6 +9,7 @@
 
 #include "checks/checks.hpp"
 #include "checks/fail_line.hpp"
+#include "health/world_clients.hpp"
 #include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "piccolo/programs/checks.hpp"
 #include "piccolo/sim/scenario.hpp"
@@ -31,7 +32,17 @@ class LinkedChecks final : public sim::PrintedChecks {
     if (checks.mode() == Checks::Mode::programs) return;
     for (std::size_t each = nodes; each < simulation.world().process_count(); ++each)
       checks.add(static_cast<ProcessId>(each), Checks::Source::client);
-    if (WorldNodes* const added = WorldNodes::of(simulation)) added->add_set_up(nodes, checks);
+    WorldNodes* const added = WorldNodes::of(simulation);
+    if (checks.mode() == Checks::Mode::world) {
+      const auto& clients = simulation.keep<WorldClients>(simulation, checks, nodes);
+      // Not for worlds that only use released calls, because `--strict` would begin to fail them.
+      if (added != nullptr) {
+        simulation.expect_in_some_run(
+            "no program printed a check, and no client exited with 0; `replay` shows what they did",
+            [&clients] { return clients.has_result(); });
+      }
+    }
+    if (added != nullptr) added->add_set_up(nodes, checks);
   }
 
   Line classify(std::string_view line) const override {

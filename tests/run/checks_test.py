@@ -35,6 +35,12 @@ def lines(*texts):
     return "\n".join(text if text.startswith("sleep") else f"echo '{text}'" for text in texts)
 
 
+class Syntax(ChecksTest):
+    def test_half_a_check_before_a_whole_one_is_pointed_out(self):
+        self.system(lines("@once t @once t 1", "sleep 1", "@once t @once t 2"))
+        self.expect(1, ONE, "this may be a false alarm: a printed two checks on one line")
+
+
 class Acked(ChecksTest):
     def test_a_missing_value_is_shown_with_its_writer(self):
         self.system(lines("@acked s 1", "sleep 1", "@acked s 2"), lines("sleep 2", '@acked s "x y"', "@acked s 4"),

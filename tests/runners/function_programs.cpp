@@ -205,6 +205,42 @@ TEST(Functions, SetupWaitsForReadyAndClientsWaitForSetup) {
   EXPECT_EQ(order, "node setup client");
 }
 
+int listen_on(int /*argc*/, char** argv) {
+  asio::io_context io;
+  const tcp::acceptor acceptor(io, {asio::ip::make_address(argv[1]), port});
+  return ::pause();
+}
+
+// Ignores its errors, and prints its argument after each connection.
+int connect_forever(int /*argc*/, char** argv) {
+  for (asio::io_context io;; std::this_thread::sleep_for(1s)) {
+    error_code error;
+    const auto found = tcp::resolver(io).resolve(tcp::v4(), "n", std::to_string(port), error);
+    if (!error) tcp::socket(io).connect(*found.begin(), error);
+    if (!error) std::cout << argv[1] << '\n';
+  }
+}
+
+TEST(Functions, ACampaignWhoseClientsDoNothingDoesNotPass) {
+  const auto campaign = [](const std::string& address, const std::string& line) {
+    const auto build = [&](sim::Simulation& sim) {
+      programs::add_node(sim, sim.add_host("n"), "n", {&listen_on, {address}});
+      sim.add_client("c", programs::checked(sim, {&connect_forever, {line}}));
+    };
+    const sim::CheckResult result = sim::check(build, 2, {"--faults", "none", "--duration", "5s"});
+    return std::pair(result.exit_code(), result.report());
+  };
+  const auto [good, good_report] = campaign("0.0.0.0", "@agree greeting key value");
+  EXPECT_EQ(good, 0) << good_report;
+  EXPECT_FALSE(good_report.contains("warning")) << good_report;
+  const auto [unreached, unreached_report] = campaign("127.0.0.1", "@agree greeting key value");
+  EXPECT_EQ(unreached, 6);
+  EXPECT_TRUE(unreached_report.contains("no connection succeeded")) << unreached_report;
+  const auto [silent, silent_report] = campaign("0.0.0.0", "connected");
+  EXPECT_EQ(silent, 0);
+  EXPECT_TRUE(silent_report.contains("no program printed a check")) << silent_report;
+}
+
 TEST(Functions, AFailedSetupNamesItsCause) {
   const auto fails = [] { return 3; };
   EXPECT_TRUE(verdict_of_node({.ready = fails}, "").contains("`ready` command last exited with 3"));

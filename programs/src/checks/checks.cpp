@@ -348,12 +348,26 @@ void Checks::take_check(ProcessId process, const Printer& printer, std::string_v
     if (row == nullptr || !row->lists_final_state) refuse_sdk_banner(text);
     const auto line = parse_check_line(text);
     if (!line) throw BadLine(line.error());
+    warn_if_joined(process, *line);
     apply(origin, *line);
     note_progress(origin, printer.source, *line->row);
   } catch (const BadLine& error) {
     reject(process, printer.source == Source::log ? "logged a line for" : "printed", text,
            error.what());
   }
+}
+
+// `cout << "@once ids " << call()` leaves half a line behind if the call throws.
+void Checks::warn_if_joined(ProcessId process, const CheckLine& line) {
+  if (!std::ranges::any_of(line.fields, [](const std::string& field) {
+        return field.starts_with('@') && find_check_row(field) != nullptr;
+      }))
+    return;
+  std::string text = fmt::format(
+      "{} printed two checks on one line; get the values first, and then print the whole line",
+      judge_.who(process));
+  judge_.set_caveat("this may be a false alarm: " + text);
+  simulation_.warn(std::move(text));
 }
 
 void Checks::apply(const LineOrigin& origin, const CheckLine& line) {

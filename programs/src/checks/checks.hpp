@@ -103,6 +103,7 @@ class Checks final : public Observer {
   std::optional<std::string> check_in(ProcessId process, const ProgramLine& line);
   void take_printed(ProcessId process, Printer& printer, const ProgramLine& line);
   void take_check(ProcessId process, const Printer& printer, std::string_view text);
+  void warn_if_joined(ProcessId process, const CheckLine& line);
   void apply(const LineOrigin& origin, const CheckLine& line);
   void finish_attempt(ProcessId final);
   void note_progress(const LineOrigin& origin, Source source, const CheckRow& row);
