@@ -84,6 +84,12 @@ struct Recounted : Tally {
   auto fields() { return std::tie(first, counts); }
 };
 
+struct Padded : Tally {
+  std::string padding = std::string(1000, 'x');
+  auto fields() { return std::tie(padding, counts); }
+  static constexpr std::array field_names{"padding", "counts"};
+};
+
 constexpr auto anything = [](const auto&) { return true; };
 
 void expect_failure(const sim::WorldDescription& world,
@@ -137,9 +143,15 @@ TEST_CASE("state that snapshots leave out is found") {
 
 TEST_CASE("a broken invariant and an exception name their command") {
   expect_failure(flawed_world(Flaw::broken_invariant),
-                 {"failed `invariant`", "amount: 3}`, the invariant is false"});
+                 {"failed `invariant`", "amount: 3}` (index ", " s), the invariant is false"});
   expect_failure(flawed_world(Flaw::exception),
                  {"failed `no exception`", "amount: 3}`", "no such account"});
+}
+
+TEST_CASE("a large field of the state does not hide the others") {
+  const auto is_unchanged = [](const Padded& state) { return state.counts.empty(); };
+  expect_failure(replication::world<Padded>(&adds<Padded>, is_unchanged),
+                 {"the state is: {padding: \"xxx", "xxx..., counts: {\""});
 }
 
 TEST_CASE("a version that cannot take over from the old one is found") {

@@ -100,6 +100,14 @@ TEST_CASE("a group that was restored from a backup does not repeat the ids of se
         restored.open(1, WallTime(std::chrono::seconds(2))));
 }
 
+TEST_CASE("`call` reads a duration with its unit, and refuses one that the field cannot hold") {
+  std::chrono::milliseconds field{};
+  CHECK(replication::detail::parse_word("30s", field).empty());
+  CHECK(field.count() == 30'000);
+  for (const char* const word : {"30", "soon", "1500us"})
+    CHECK(replication::detail::parse_word(word, field).contains("with a unit"));
+}
+
 TEST_CASE("any command line is parsed or refused with a usage error") {
   const std::vector<std::string> pool{
       "call", "status",    "backup", "--to", "--to=a:1", "--to=", "a:1,b:2", ",",

@@ -11,8 +11,8 @@ class ReplicationCategory final : public std::error_category {
   std::string message(int value) const override {
     switch (static_cast<Error>(value)) {
       case Error::no_leader:
-        return "no leader answered in time; check the client ports and certificates, and that a "
-               "majority of the members is running";
+        return "no leader answered in time; check the client ports, that both sides or neither use "
+               "TLS, the certificates, and that a majority of the members is running";
       case Error::overloaded:
         return "the leader has too many waiting commands; try again later";
       case Error::disk_full:

@@ -33,7 +33,9 @@ void report_roles(Simulation::Impl& simulation) {
     const FaultResolver::RoleCount count = simulation.resolver.count_of(index);
     add_count(simulation.face, fmt::format("faults hit the role `{}`", role), count.hit);
     if (!scenario.listed && !is_target(role, scenario.profile)) {
-      if (count.held > 0 || scenario.faults.empty() || !scenario.profile.aim.targets.empty())
+      // A run that has failed may have ended before anyone had the role.
+      if (count.held > 0 || simulation.the_world->failure() || scenario.faults.empty() ||
+          !scenario.profile.aim.targets.empty())
         continue;
       simulation.warn(
           fmt::format(

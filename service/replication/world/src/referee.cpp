@@ -40,9 +40,9 @@ bool Referee::judge(const Check& check) {
     if (first < steps()) detail += "\nearlier commands:";
     for (std::size_t at = first; at < steps(); ++at) {
       const Execution& each = executions_[at];
-      detail +=
-          fmt::format("\n  {} -> {}", reference_.describe(each.step),
-                      reference_.describe_reply(each.step.name, false, each.effects[0].reply));
+      detail += fmt::format(
+          "\n  {}{} -> {}", reference_.describe(each.step), reference_.describe_context(each.step),
+          reference_.describe_reply(each.step.name, false, each.effects[0].reply));
     }
     sim_.violated(mistake.check, std::move(detail));
   }
@@ -210,7 +210,8 @@ void Referee::add_execution(std::uint64_t tag, const Step& step) {
   if (effect.state && has_old) count(upgrade_check);
   if (step.context.version == subject_.type.version) count(invariant_check);
   if (sim_.is_logging())
-    sim_.note(fmt::format("executed: {} -> {}", reference_.describe(step),
+    sim_.note(fmt::format("executed: {}{} -> {}", reference_.describe(step),
+                          reference_.describe_context(step),
                           reference_.describe_reply(step.name, false, effect.reply)));
 }
 

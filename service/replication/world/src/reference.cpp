@@ -1,7 +1,9 @@
 #include "reference.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <chrono>
 #include <span>
 #include <utility>
 
@@ -83,6 +85,27 @@ std::string differing_field(std::string_view one, std::string_view other,
   return {};
 }
 
+std::string_view rest_of(rpc::detail::CborReader reader) {
+  return reader.take(std::string_view::npos);
+}
+
+// Shortens each field by itself, so that a large one does not hide those after it.
+std::string text_of_fields(std::string_view state, rpc::detail::Shape shape) {
+  rpc::detail::CborReader reader(state);
+  const auto head = reader.head();
+  std::vector<std::string> fields;
+  for (std::size_t field = 0; head && field < head->items(); ++field) {
+    const std::string_view from = rest_of(reader);
+    if (!reader.skip(1)) break;
+    const rpc::detail::Part part = shape == nullptr ? rpc::detail::Part() : shape(field, 0);
+    const std::string text =
+        text_of(from.substr(0, from.size() - rest_of(reader).size()), part.shape);
+    fields.push_back(fmt::format("{}{}{}", part.name, part.name.empty() ? "" : ": ",
+                                 printable(text, shown_characters)));
+  }
+  return fmt::format("{{{}}}", fmt::join(fields, ", "));
+}
+
 }  // namespace
 
 std::uint64_t hash_of(const AnyMachine& machine, const MachineType& type, std::uint32_t version) {
@@ -96,6 +119,13 @@ std::string Reference::describe(const Step& step) const {
   return fmt::format("{} {}", step.name, printable(text_of(step.body, shape), shown_characters));
 }
 
+std::string Reference::describe_context(const Step& step) const {
+  const std::optional<std::size_t> known = subject_.type.find(step.name, false);
+  if (!known || !subject_.type.requests[*known].takes_context) return {};
+  const std::chrono::duration<double> time = step.context.time.time_since_epoch();
+  return fmt::format(" (index {}, time {:.3f} s)", step.context.index, time.count());
+}
+
 std::string Reference::describe_reply(std::string_view name, bool is_query,
                                       std::string_view reply) const {
   const std::optional<std::size_t> known = subject_.type.find(name, is_query);
@@ -106,8 +136,7 @@ std::string Reference::describe_reply(std::string_view name, bool is_query,
 std::string Reference::describe_state(const AnyMachine& machine, bool is_old) const {
   const Subject& version = is_old ? *old_ : subject_;
   const std::vector<std::string> slices = snapshot(machine, version);
-  if (!version.type.is_sliced(version_))
-    return printable(text_of(slices.at(0), version.shape), shown_characters);
+  if (!version.type.is_sliced(version_)) return text_of_fields(slices.at(0), version.shape);
   std::string text = fmt::format("{} slices", slices.size());
   if (!slices.empty())
     text += ", the first being " + printable(text_of(slices.front(), nullptr), shown_characters);
@@ -200,7 +229,7 @@ std::array<Effect, 2> Reference::execute(const Step& step) {
     check_old_reply(step, effects[0].reply, effects[1].reply);
   }
   const bool is_checked = unchecked_left_ == 0;
-  const std::string when = fmt::format("after `{}`", describe(step));
+  const std::string when = fmt::format("after `{}`{}", describe(step), describe_context(step));
   if (is_checked) {
     effects[0].state = check_state(when);
     if (has_old) effects[1].state = check_old_state(when);

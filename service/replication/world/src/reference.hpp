@@ -71,6 +71,8 @@ class Reference {
   const AnyMachine& latest(bool is_old) const noexcept { return is_old ? *old_copy_ : *first_; }
   // `Transfer {from: 0, to: 1, amount: 5}`, or `upgrade(2)`.
   std::string describe(const Step& step) const;
+  // The step's index and time in parentheses, or nothing if its `apply` takes no `Context`.
+  std::string describe_context(const Step& step) const;
   std::string describe_reply(std::string_view name, bool is_query, std::string_view reply) const;
   // The state of a machine of this version, shortened.
   std::string describe_state(const AnyMachine& machine, bool is_old) const;

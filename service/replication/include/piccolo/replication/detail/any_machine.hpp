@@ -55,6 +55,7 @@ struct RequestType {
   rpc::detail::Shape reply_shape = nullptr;
   // Encodes a request from one word for each field, or says what is wrong with the words.
   std::expected<std::string, std::string> (*from_words)(std::span<const std::string>) = nullptr;
+  bool takes_context = false;  // whether its `apply` has a `Context` parameter
 };
 
 struct MachineType {

@@ -3,6 +3,7 @@
 // Builds a request from the words of a command line, one for each field.
 
 #include <charconv>
+#include <chrono>
 #include <concepts>
 #include <expected>
 #include <span>
@@ -11,6 +12,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "piccolo/core/time.hpp"
 #include "piccolo/rpc/codec.hpp"
 
 namespace piccolo::replication::detail {
@@ -29,6 +31,10 @@ std::string parse_word(const std::string& word, T& field) {
     std::string wanted = detail::parse_word(word, number);
     field = static_cast<T>(number);
     return wanted;
+  } else if constexpr (rpc::detail::is_a<T, std::chrono::duration>) {
+    const Result<Duration> time = parse_duration(word);
+    if (time) field = std::chrono::duration_cast<T>(*time);
+    return time && field == *time ? "" : "a time that fits the field, with a unit such as 30s";
   } else if constexpr (requires { std::from_chars(word.data(), word.data(), field); }) {
     const char* const end = word.data() + word.size();
     const auto [stop, error] = std::from_chars(word.data(), end, field);

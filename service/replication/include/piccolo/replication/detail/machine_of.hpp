@@ -90,10 +90,15 @@ std::string encoded_reply(const Call& call) {
 }
 
 template <class M, class C>
+concept TakesContext = requires(M& machine, C command, const Context& context) {
+  machine.apply(std::move(command), context);
+};
+
+template <class M, class C>
 std::optional<std::string> apply_to(M& machine, std::string_view body, const Context& context) {
   Result<C> command = rpc::Codec<C>::decode(body);
   if (!command) return std::nullopt;
-  if constexpr (requires { machine.apply(*std::move(command), context); }) {
+  if constexpr (TakesContext<M, C>) {
     return encoded_reply<typename C::Reply>(
         [&] { return machine.apply(*std::move(command), context); });
   } else if constexpr (requires { machine.apply(*std::move(command)); }) {
@@ -139,21 +144,23 @@ Fit fit_of(std::string_view body) {
   return size > body.size() ? Fit::lacks_fields : Fit::complete;
 }
 
-template <class M, class R>
-RequestType request_type(bool is_query) {
+template <class M, class R, bool IsQuery>
+RequestType request_type() {
   static_assert(rpc::detail::check_request<R>());
   static_assert(since_of<R>() >= 1 && since_of<R>() <= version_of<M>(),
                 "the `since` of a request must be from 1 to the `version` of its state machine");
   static_assert(!makeup_of<R>().has_hash_table && !makeup_of<typename R::Reply>().has_hash_table,
                 "the order of an unordered container differs between members: use std::map or "
                 "std::set in requests and replies");
-  return {R::name,
-          is_query,
-          since_of<R>(),
-          &fit_of<R>,
-          rpc::detail::shape_of<R>(),
-          rpc::detail::shape_of<typename R::Reply>(),
-          &from_words<R>};
+  RequestType type{R::name,
+                   IsQuery,
+                   since_of<R>(),
+                   &fit_of<R>,
+                   rpc::detail::shape_of<R>(),
+                   rpc::detail::shape_of<typename R::Reply>(),
+                   &from_words<R>};
+  if constexpr (!IsQuery) type.takes_context = TakesContext<M, R>;
+  return type;
 }
 
 template <class M, class Commands = typename M::Commands, class Queries = typename M::Queries>
@@ -178,7 +185,7 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
                      version_of<M>(),
                      HasSlices<M> ? 1U : 0U,
                      false,
-                     {request_type<M, Commands>(false)..., request_type<M, Queries>(true)...},
+                     {request_type<M, Commands, false>()..., request_type<M, Queries, true>()...},
                      [] { return std::make_shared<MachineOf>(); }};
     if constexpr (requires { M::sliced_since; }) {
       static_assert(
