@@ -31,6 +31,16 @@ class SuiteTest(RunTest):
                    f"[client.tests]\nrun = '''{run}'''\nmust_succeed = true\noutages = {outages}\n{keys}\n")
 
 
+class Reports(SuiteTest):
+    def test_the_report_of_a_campaign_may_have_the_name_of_the_results(self):
+        self.write("passed.xml", junit("case"))
+        self.write("junit.xml", junit("left from a local run"))
+        self.describe("redis-cli -h db PING && cp passed.xml junit.xml")
+        self.expect(0, [*ONE, "--faults", "none", "--junit", "junit.xml"], "1 seed passed")
+        self.assertIn('name="piccolo.', Path("junit.xml").read_text())
+        self.refuse([*ONE, "--junit", "passed.xml"], "is an input")
+
+
 class SeveralFailures(SuiteTest):
     LIBRARY = """import socket
 class Down(Exception): pass

@@ -75,7 +75,7 @@ kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists
 
 # A test suite needs no such lines.
 # [client.tests]
-# run = "pytest --junitxml=junit.xml"
+# run = "pytest -p no:cacheprovider --junitxml=junit.xml"
 # must_succeed = true             # only a fault excuses its errors
 )toml";
 
@@ -147,7 +147,7 @@ kinds = "deploys,network,stalls,kills,power,clocks,disks"
 # A client runs during the faults, and reaches the services by their names, not
 # through `ports`. If it has the name of a service, it is that service.
 # [client.tests]
-# run = "pytest --junitxml=junit.xml"  # as for `sh -c`, in this directory
+# run = "pytest -p no:cacheprovider --junitxml=junit.xml"  # as for `sh -c`, in this directory
 # must_succeed = true             # only a fault excuses its errors
 {4}# service = {3:<21} # it runs in the image of this service, with its variables
 #

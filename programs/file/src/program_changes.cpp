@@ -66,6 +66,8 @@ std::vector<std::string> FileExtension::input_files(const sim::Scenario& scenari
     const std::filesystem::path directory = real_directory(program->directory);
     for (const std::string& word : words_in(*program)) {
       const std::string path = (directory / word).lexically_normal();
+      // A suite writes its results, so a file of that name is only left from an earlier run.
+      if (word == program->results || std::ranges::count(program->more_results, word) > 0) continue;
       std::error_code ignored;
       if (std::filesystem::is_regular_file(path, ignored) && std::ranges::count(files, path) == 0)
         files.push_back(path);
