@@ -38,7 +38,7 @@ def lines(*texts):
 class Syntax(ChecksTest):
     def test_half_a_check_before_a_whole_one_is_pointed_out(self):
         self.system(lines("@once t @once t 1", "sleep 1", "@once t @once t 2"))
-        self.expect(1, ONE, "this may be a false alarm: a printed two checks on one line")
+        self.expect(1, ONE, "warning: a printed two checks on one line")
 
 
 class Acked(ChecksTest):

@@ -359,15 +359,13 @@ void Checks::take_check(ProcessId process, const Printer& printer, std::string_v
 
 // `cout << "@once ids " << call()` leaves half a line behind if the call throws.
 void Checks::warn_if_joined(ProcessId process, const CheckLine& line) {
-  if (!std::ranges::any_of(line.fields, [](const std::string& field) {
-        return field.starts_with('@') && find_check_row(field) != nullptr;
-      }))
-    return;
-  std::string text = fmt::format(
+  const auto is_keyword = [](const std::string& field) {
+    return field.starts_with('@') && find_check_row(field) != nullptr;
+  };
+  if (std::ranges::none_of(line.fields, is_keyword)) return;
+  simulation_.warn(fmt::format(
       "{} printed two checks on one line; get the values first, and then print the whole line",
-      judge_.who(process));
-  judge_.set_caveat("this may be a false alarm: " + text);
-  simulation_.warn(std::move(text));
+      judge_.who(process)));
 }
 
 void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
