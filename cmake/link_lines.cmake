@@ -3,7 +3,8 @@
 # The dependencies that a library has gained since its first release, which hand-written link lines therefore lack.
 set(piccolo_sim_gained -lnghttp2)
 set(piccolo_programs_gained -lcrypto -lexpat)
-set(piccolo_store_gained libpiccolo_tls.a)
+set(piccolo_store_gained libpiccolo_consensus.a libpiccolo_tls.a)
+set(piccolo_node_world_gained libpiccolo_consensus_world.a)
 
 # If a library has gained dependencies, libpiccolo_NAME.a is a linker script that adds them, as glibc's libm.a is.
 function(piccolo_install_library name)
