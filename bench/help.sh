@@ -20,11 +20,10 @@ bench_micro_usage() {
     cat <<TEXT
 usage: ./dev bench micro [PART | NAME...] [OPTION...]
 
-  service    CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT, --release BIN
-  replication
-             writes per second of the replication library, its seeds per second, and large snapshots
-  limits     memory of unread streams and of snapshots, and the cost of faults in large worlds
-  memory     memory of a world, and whether it grows; --seeds COUNT, --json FILE
+  service      CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT, --release BIN
+  replication  writes and seeds per second of the replication library, and large snapshots
+  limits       memory of unread streams and of snapshots, and the cost of faults in large worlds
+  memory       memory of a world, and whether it grows; --seeds COUNT, --json FILE
 
 Without a part, it runs all microbenchmarks, or those whose names contain a NAME. They take
 --json FILE and the options of Google Benchmark. Their names are:

@@ -16,10 +16,12 @@ namespace {
 using namespace std::chrono_literals;
 using replication::Error;
 
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it replaces `apply`
 // With the same name as `Tally`, but its `apply` gives another result.
 struct Skewed : Tally {
   std::int64_t apply(const Add& add) { return counts[add.key] += add.amount + 1; }
 };
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 struct Other : Tally {
   static constexpr std::string_view name = "Other";

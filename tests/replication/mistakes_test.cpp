@@ -30,6 +30,7 @@ struct Negate {
   auto fields() { return std::tie(); }
 };
 
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): each replaces parts of `Tally`
 struct Flawed : Tally {
   static constexpr int version = 2;
   using Commands = std::tuple<Add, Negate>;
@@ -89,6 +90,7 @@ struct Padded : Tally {
   auto fields() { return std::tie(padding, counts); }
   static constexpr std::array field_names{"padding", "counts"};
 };
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 constexpr auto anything = [](const auto&) { return true; };
 

@@ -61,6 +61,7 @@ struct Tally {
   }
 };
 
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it replaces the old functions
 // It has a new command, a new query, a new field and sliced snapshots, and no longer throws.
 struct Tally2 : Tally {
   static constexpr int version = 2;
@@ -98,6 +99,7 @@ struct Tally2 : Tally {
     sum += count.second;
   }
 };
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 // ---- for worlds ----
 

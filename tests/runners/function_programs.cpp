@@ -216,7 +216,7 @@ int connect_forever(int /*argc*/, char** argv) {
   for (asio::io_context io;; std::this_thread::sleep_for(1s)) {
     error_code error;
     const auto found = tcp::resolver(io).resolve(tcp::v4(), "n", std::to_string(port), error);
-    if (!error) tcp::socket(io).connect(*found.begin(), error);
+    if (!error) error = tcp::socket(io).connect(*found.begin(), error);
     if (!error) std::cout << argv[1] << '\n';
   }
 }

@@ -94,7 +94,8 @@ struct Inventory {
     if (entry.empty()) return false;
     const Reserve& order = entry.mapped();
     if (close.ship) stock[order.product] -= order.units;
-    if ((reserved[order.product] -= order.units) == 0) reserved.erase(order.product);
+    reserved[order.product] -= order.units;
+    if (reserved[order.product] == 0) reserved.erase(order.product);
     return true;
   }
 

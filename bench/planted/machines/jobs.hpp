@@ -125,6 +125,7 @@ struct JobsV1 {
   }
 };
 
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it replaces the old functions
 struct JobsV2 : JobsV1 {
   static constexpr int version = 2;
   static constexpr std::uint64_t max_attempts = 3;
@@ -157,11 +158,13 @@ struct JobsV2 : JobsV1 {
     return true;
   }
 };
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 // Picks the id of an existing job most of the time, and otherwise one that may be gone or unused.
 inline std::uint64_t some_id(piccolo::Draws& draws, const JobsV1& state) {
   if (state.jobs.empty() || draws.chance(1, 4)) return draws.below(state.last_id + 2);
   std::vector<std::uint64_t> ids;
+  ids.reserve(state.jobs.size());
   for (const auto& [id, job] : state.jobs) ids.push_back(id);
   return ids[draws.below(ids.size())];
 }

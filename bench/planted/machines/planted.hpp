@@ -9,8 +9,8 @@
 // Returns true if the environment variable PLANTED_MISTAKE equals the name.
 inline bool is_planted(std::string_view name) {
   static const std::string planted = [] {
-    const char* value = std::getenv(
-        "PLANTED_MISTAKE");  // NOLINT(concurrency-mt-unsafe): read once, before any thread
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): read once, before any thread
+    const char* value = std::getenv("PLANTED_MISTAKE");
     return std::string(value == nullptr ? "" : value);
   }();
   return planted == name;

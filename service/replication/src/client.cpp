@@ -201,6 +201,7 @@ Task<Result<std::string>> ClientBase::Impl::ask_leader(const Request& request, T
     if (const std::optional<std::size_t> asked = choose()) {
       const Duration left = end - env_.clock.now();
       Result<Answer> reply = co_await members_[*asked].peer.call(request, std::min(attempt, left));
+      const bool has_timed_out = !reply && reply.error() == std::errc::timed_out;
       Answer answer = reply ? *std::move(reply) : answer_for(reply.error());
       is_unsure = is_unsure || answer.kind >= Answer::Kind::unsure;
       if (answer.kind == Answer::Kind::done) {
@@ -208,8 +209,7 @@ Task<Result<std::string>> ClientBase::Impl::ask_leader(const Request& request, T
         co_return std::move(answer.reply);
       }
       if (answer.kind == Answer::Kind::refused) co_return fail(answer.error);
-      if (!reply && reply.error() == std::errc::timed_out)
-        attempt = std::min(attempt, left / 2) * 2;
+      if (has_timed_out) attempt = std::min(attempt, left / 2) * 2;
       if (answer.error != Error::no_leader) reason = answer.error;
       if (is_under_way != nullptr && answer.error == Error::outcome_unknown) *is_under_way = true;
       // Two members can name each other for a while, so only the first redirection has no pause.

@@ -24,7 +24,7 @@ Task<Result<Answer>> Replica::administer(const Administer& request) {
 Answer Replica::change_members(Administer::Action action, const HostPort& address) {
   using Change = consensus::Membership::Change;
   using Refusal = consensus::Membership::Refusal;
-  const Answer under_way(Answer::Kind::unsure, Error::outcome_unknown);
+  Answer under_way(Answer::Kind::unsure, Error::outcome_unknown);
   const raft::Raft& raft = driver_.raft();
   const auto& servers = raft.configuration().servers;
   const auto server = std::ranges::find(servers, address.to_string(), &raft::Server::address);

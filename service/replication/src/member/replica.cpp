@@ -77,8 +77,7 @@ std::error_code Replica::stop(std::string_view place) {
     why = Errc::unknown_version;
     env_.log.error(
         "This member stops, because {} has {}. Nothing is lost. Start a version of the program "
-        "that "
-        "can read it",
+        "that can read it",
         place, error.what());
   } catch (const MachineFailed& error) {
     why = Error::machine_failed;
@@ -176,7 +175,7 @@ Task<void> Replica::await_work(std::string place, std::function<void()> work,
     const Result<void> worked = co_await offload(env_, std::move(work));
     if (!worked) co_return;  // the member stops, and the worker may still use the state
   } catch (...) {
-    stop(place);
+    static_cast<void>(stop(place));
     co_return;
   }
   is_busy_ = false;

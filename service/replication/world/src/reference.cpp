@@ -122,8 +122,9 @@ std::string Reference::describe(const Step& step) const {
 std::string Reference::describe_context(const Step& step) const {
   const std::optional<std::size_t> known = subject_.type.find(step.name, false);
   if (!known || !subject_.type.requests[*known].takes_context) return {};
-  const std::chrono::duration<double> time = step.context.time.time_since_epoch();
-  return fmt::format(" (index {}, time {:.3f} s)", step.context.index, time.count());
+  const auto millis = step.context.time.time_since_epoch() / std::chrono::milliseconds(1);
+  return fmt::format(" (index {}, time {}.{:03} s)", step.context.index, millis / 1000,
+                     millis % 1000);
 }
 
 std::string Reference::describe_reply(std::string_view name, bool is_query,

@@ -36,7 +36,7 @@
 
 namespace piccolo::store {
 
-struct Command;
+struct Command;  // NOLINT(bugprone-forward-declaration-namespace): commands.hpp defines it
 class Content;
 class Executor;
 
