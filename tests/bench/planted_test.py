@@ -30,7 +30,8 @@ with open(sys.argv[sys.argv.index("--jsonl") + 1], "w") as log:
 
 class Places(unittest.TestCase):
     def test_all_bugs_of_the_store_apply(self):
-        text = "".join(planted_sources(ROOT / each / "src", BUGS) for each in ("service/raft", "service/consensus", "nodes/store/server"))
+        text = "".join(planted_sources(ROOT / each / "src", BUGS)
+                       for each in ("service/raft", "service/consensus", "nodes/store/server"))
         self.assertEqual((len(BUGS), text.count("planted_bug == ")), (80, 80))
 
     def test_all_bugs_of_the_replication_library_apply(self):

@@ -20,8 +20,8 @@ Needs Debian's python3-markdown-it. The words after the language of a code block
   not-run=REASON  commands that no test can run here, such as those of systemd
 
 Other blocks are illustrations, which are not checked. A block of C++ is never an illustration: it must come from a file that is
-compiled. The README and docs/start may have neither illustrations nor `not-run`; their commands that cannot run here are listed in
-elsewhere.toml.
+compiled. The README and docs/start may have neither illustrations nor `not-run`; their commands that cannot run here are listed
+in elsewhere.toml.
 
 All commands of a page run in one bash. If one ends with `&`, the test waits until it has printed the shown lines, and stops it
 at the end of the page. /usr/local stands for PREFIX, and /home/me for the empty directory. A later command must compile each C++

@@ -25,18 +25,22 @@ CURES = {
     "using Commands = std::tuple<Add>;": "needs a function `Reply apply(const Command&)`",
     "using Queries = std::tuple<Add>; int query(const Add&);": "needs a function `Reply query(const Query&) const`",
     "using Commands = std::tuple<Late>; int apply(const Late&);": "the `since` of a request",
-    "using Commands = std::tuple<Add>; using Queries = Commands; int apply(const Add&); int query(const Add&) const;": "a `name` of its own",
-    "std::map<int, std::optional<std::unordered_map<int, int>>> all; auto fields() { return std::tie(all); }": "an unordered container",
+    "using Commands = std::tuple<Add>; using Queries = Commands; int apply(const Add&); int query(const Add&) const;":
+        "a `name` of its own",
+    "std::map<int, std::optional<std::unordered_map<int, int>>> all; auto fields() { return std::tie(all); }":
+        "an unordered container",
     "Tree tree; auto fields() { return std::tie(tree); }": None,
 }
 
 
 class Misuse(unittest.TestCase):
     def test_each_mistake_gives_one_error(self):
-        source = START + "".join(f"struct M{number} : Base {{ {body} }};\nauto* f{number} = &piccolo::replication::run_main<M{number}>;\n"
+        source = START + "".join(f"struct M{number} : Base {{ {body} }};\n"
+                                 f"auto* f{number} = &piccolo::replication::run_main<M{number}>;\n"
                                  for number, body in enumerate(CURES))
         includes = [f"-I{ROOT / each}/include" for each in ("core", "service/rpc", "service/replication")]
-        done = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"], input=source, capture_output=True, text=True, check=False)
+        done = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"],
+                              input=source, capture_output=True, text=True, check=False)
         errors = [line for line in done.stderr.splitlines() if "error:" in line]
         cures = list(filter(None, CURES.values()))
         self.assertEqual(len(errors), len(cures), errors)

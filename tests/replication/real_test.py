@@ -54,7 +54,8 @@ class Group(unittest.TestCase):
         self.assertEqual(self.nodes[name].wait(), 0 if how == signal.SIGTERM else -how)
 
     def run_program(self, *words, version="2"):
-        return subprocess.run([BIN / "tally_node", version, *words], cwd=self.directory, text=True, capture_output=True, check=False)
+        return subprocess.run([BIN / "tally_node", version, *words], cwd=self.directory, text=True,
+                              capture_output=True, check=False)
 
     def ask(self, command, *words, code=0, timeout="60s"):
         done = self.run_program(command, "--to", ",".join(self.client[each] for each in self.members), "--timeout", timeout,
@@ -205,7 +206,8 @@ class OneMember(Group):
         (self.directory / "store.toml").write_text(
             f"[discovery]\nhosts = {[self.address['a'], self.address['b']]}\nbind_port = {self.address['a'].split(':')[1]}\n"
             f"[store]\ndirectory = 'a'\nclient_port = {self.client['a'].split(':')[1]}\n")
-        store = subprocess.run([BIN / "piccolo", "node", "-c", "store.toml"], cwd=self.directory, text=True, capture_output=True, check=False)
+        store = subprocess.run([BIN / "piccolo", "node", "-c", "store.toml"], cwd=self.directory,
+                               text=True, capture_output=True, check=False)
         self.assertIn("belongs to `Tally`", store.stderr)
         self.assertEqual(self.files("a"), before)
 
@@ -226,11 +228,13 @@ class OneMember(Group):
                 shutil.rmtree(self.directory / name, ignore_errors=True)
             with tarfile.open(sample) as archive:
                 archive.extractall(self.directory)
-            self.assertEqual(self.run_program("restore", "--address", self.address["b"], "--directory", "b", "backup").returncode, 0)
+            restored = self.run_program("restore", "--address", self.address["b"], "--directory", "b", "backup")
+            self.assertEqual(restored.returncode, 0)
             for name in "ab":
                 self.members = [name]
                 self.start(name, "2")
-                self.assertEqual([self.ask("call", *each) for each in (["Get", "early"], ["Get", "late"], ["Sum"])], ["7", "-2", "5"])
+                self.assertEqual([self.ask("call", *each) for each in (["Get", "early"], ["Get", "late"], ["Sum"])],
+                                 ["7", "-2", "5"])
                 self.stop(name)
 
     def test_wrong_command_lines(self):
@@ -243,8 +247,10 @@ class OneMember(Group):
             (["status", *to, "--timeout", "5"], "such as 500ms"), (["status", *to, "now"], "unexpected argument `now`"),
             (["call", *to], "missing argument"), (["call", *to, "Sub"], "use one of Add KEY AMOUNT, Clear"),
             (["call", *to, "Add", "x"], "needs 2 values"), (["call", *to, "Add", "x", "1.5"], "got `1.5` as value 2"),
-            (["add-member", *to, to[1]], "is a client port"), ([*serve, "--request-bytes-max", "1GiB"], "--request-bytes-max must be"),
-            ([re.sub(f"^{self.client['a'].split(':')[1]}$", self.address["a"].split(":")[1], each) for each in serve], "a port of its own"),
+            (["add-member", *to, to[1]], "is a client port"),
+            ([*serve, "--request-bytes-max", "1GiB"], "--request-bytes-max must be"),
+            ([re.sub(f"^{self.client['a'].split(':')[1]}$", self.address["a"].split(":")[1], each) for each in serve],
+             "a port of its own"),
         ]:
             done = self.run_program(*words)
             self.assertEqual(done.returncode, 2, words)
