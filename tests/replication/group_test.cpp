@@ -188,6 +188,18 @@ TEST_CASE("a new command is refused until all members know it") {
   CHECK(lab.nodes[2].outcome == failure(Errc::unknown_version));
 }
 
+TEST_CASE("a client finds the leader after stale names have led it to a member that knows none") {
+  Lab lab(3);
+  for (const ProcessId node : {0U, 1U, 2U}) lab.start<Tally>(node);
+  for (const HostId host : {0U, 1U}) lab.world.inject(Partition{host, 2}).detach();
+  lab.pass(3s);
+  for (const HostId host : {0U, 1U}) {
+    lab.world.inject(NameTrouble{host, NameTrouble::What::moved, {}, 2})
+        .heal_at(lab.world.now() + 100ms);
+  }
+  CHECK(lab.send(Add{"a", 1}) == "1");
+}
+
 TEST_CASE("a member that diverges is reported, and does not lead") {
   Lab lab(3);
   lab.start<Skewed>(0);

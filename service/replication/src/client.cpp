@@ -109,12 +109,12 @@ class ClientBase::Impl {
         : address(at), peer(env, at, std::move(wrap), options) {}
     HostPort address;
     rpc::Peer peer;
-    Changes misled;  // the connection leads to another member than the address says
   };
 
   Task<void> keep_connected(Known& member);
   std::size_t find_or_add(const HostPort& address);
   std::optional<std::size_t> choose();
+  bool reconnect_if_lost(const Answer& answer);
   bool follow(const Answer& answer, std::size_t asked);
   // Retries until the leader has executed or refused the request. Sets `is_unsure` if some attempt
   // may have been executed without an answer, and `is_under_way` if the leader has accepted a
@@ -129,9 +129,11 @@ class ClientBase::Impl {
   const Duration attempt_timeout_;
   std::optional<tls::Tls> tls_;
   std::deque<Known> members_;
-  std::size_t leader_ = 0;   // the best guess
-  Scope* peers_ = nullptr;   // while it runs
-  std::uint64_t asked_ = 0;  // requests so far
+  std::size_t leader_ = 0;                     // the best guess
+  Scope* peers_ = nullptr;                     // while it runs
+  std::uint64_t asked_ = 0;                    // requests so far
+  std::optional<TimePoint> leaderless_since_;  // while all answers say `no_leader`
+  Changes reconnect_;
   // It is null before the first command, and after it has expired.
   std::shared_ptr<ClientSession> session_;
   Mutex opening_;
@@ -144,12 +146,11 @@ Task<void> ClientBase::Impl::run() {
   co_await peers.join();
 }
 
-// A connection that was opened while a name led to the wrong member would stay there.
 Task<void> ClientBase::Impl::keep_connected(Known& member) {
   for (Result<void> waited; waited;) {
     Scope connection(env_.executor);
     connection.spawn(member.peer.run());
-    waited = co_await member.misled.wait();
+    waited = co_await reconnect_.wait();
     connection.cancel();
     co_await connection.join();
   }
@@ -175,14 +176,27 @@ std::optional<std::size_t> ClientBase::Impl::choose() {
   return std::nullopt;
 }
 
+// A connection that was opened while a name led to the wrong member would stay there, and the
+// client would never reach the leader. So it connects again if it has heard of none for a while.
+bool ClientBase::Impl::reconnect_if_lost(const Answer& answer) {
+  const TimePoint now = env_.clock.now();
+  if (answer.kind != Answer::Kind::try_again || answer.error != Error::no_leader) {
+    if (answer.kind < Answer::Kind::unsure) leaderless_since_.reset();
+    return false;
+  }
+  if (!leaderless_since_) leaderless_since_ = now;
+  if (now - *leaderless_since_ < attempt_timeout_) return false;
+  leaderless_since_.reset();
+  reconnect_.notify();
+  return true;
+}
+
 // Updates the guess after a failed attempt. Returns whether the member has named a connected
 // leader.
 bool ClientBase::Impl::follow(const Answer& answer, std::size_t asked) {
   if (answer.error != Error::no_leader) return false;
   const Result<HostPort> named = HostPort::parse(answer.leader);
   const std::size_t next = named ? find_or_add(*named) : asked;
-  // No member names itself.
-  if (named && next == asked) members_[asked].misled.notify();
   const bool is_useful = next != asked && members_[next].peer.is_connected();
   // Another request may have moved on already.
   if (is_useful || choose() == asked) leader_ = is_useful ? next : (asked + 1) % members_.size();
@@ -204,6 +218,7 @@ Task<Result<std::string>> ClientBase::Impl::ask_leader(const Request& request, T
       const bool has_timed_out = !reply && reply.error() == std::errc::timed_out;
       Answer answer = reply ? *std::move(reply) : answer_for(reply.error());
       is_unsure = is_unsure || answer.kind >= Answer::Kind::unsure;
+      const bool is_reconnecting = reconnect_if_lost(answer);
       if (answer.kind == Answer::Kind::done) {
         leader_ = *asked;
         co_return std::move(answer.reply);
@@ -213,7 +228,8 @@ Task<Result<std::string>> ClientBase::Impl::ask_leader(const Request& request, T
       if (answer.error != Error::no_leader) reason = answer.error;
       if (is_under_way != nullptr && answer.error == Error::outcome_unknown) *is_under_way = true;
       // Two members can name each other for a while, so only the first redirection has no pause.
-      if (follow(answer, *asked) && !std::exchange(was_redirected, true)) continue;
+      if (follow(answer, *asked) && !is_reconnecting && !std::exchange(was_redirected, true))
+        continue;
     }
     if (!pauses) pauses.emplace(2ms, 200ms, 50, env_.random.stream("replication.retry", number));
     const Result<void> slept =
