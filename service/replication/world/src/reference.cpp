@@ -103,6 +103,8 @@ std::string text_of_fields(std::string_view state, rpc::detail::Shape shape) {
     fields.push_back(fmt::format("{}{}{}", part.name, part.name.empty() ? "" : ": ",
                                  printable(text, shown_characters)));
   }
+  if (shape == nullptr || shape(0, 0).name.empty())
+    return fmt::format("[{}]", fmt::join(fields, ", "));
   return fmt::format("{{{}}}", fmt::join(fields, ", "));
 }
 
