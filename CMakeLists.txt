@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(piccolo VERSION 0.6.0 LANGUAGES CXX)
+project(piccolo VERSION 0.7.0 LANGUAGES CXX)
 
 # The defaults are for users. CMakePresets.json has the settings for work on Piccolo.
 option(PICCOLO_WERROR "Warnings are errors" OFF)
