@@ -16,7 +16,7 @@ Builds in build/, and installs missing Debian packages, as root or with sudo.
 
   test [COMPONENT...]  run the first tier of the tests, or these components of
                        tests/components.txt; --rest: the second tier; --all
-  lint [--all]         run the linters; --all gives clang-tidy every file too
+  lint [--all]         run the linters; with --all, also on unchanged files
   sanitize [KIND]      test with the sanitizers 'address', 'thread', or both
   budget [--update]    compare instruction counts with bench/budget
   test-long [NAME...]  run tests that the gate leaves out; --help lists them

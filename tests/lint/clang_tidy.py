@@ -1,177 +1,140 @@
-"""Runs clang-tidy on any C++ file of the project, whether or not the build compiles it. For linters.py.
+"""Chooses the runs of clang-tidy that cover some C++ files, and carries them out. For linters.py.
 
-Most of its time goes into parsing the included headers. So files that compile together are checked as one translation unit.
+Most of clang-tidy's time goes into the included headers, so it gets the build's whole unity files. A source is checked in the
+unit that compiles it, and a header in one unit that includes it. A file that no unit reads is checked alone.
 """
 
-import json
-import math
 import re
-import shlex
 import shutil
 import subprocess
-import tempfile
-from collections import defaultdict
 from dataclasses import dataclass
-from functools import cache
 from pathlib import Path
 
-TIDY = "clang-tidy-22"
-COMPILER = "clang++-19"
-SCANNER = "clang-scan-deps-19"
-SUFFIXES = (".cpp", ".cc", ".cxx", ".hpp", ".hh", ".h", ".inc", ".ipp")
+import database
+from database import Command, files_read_by_each, read_database
+from passes import Passes
 
-# Warnings are left to the build. In a group they would also be about the names of other files.
-_BASE_FLAGS = ["-x", "c++", "-std=c++23", "-w"]
-_MAX_GROUP_SIZE = 16
-# In a group, the macros of one file could hide code of another, and only one file can have a main function.
-_NOT_IN_GROUPS = re.compile(r"^\s*#\s*(?:if|define|undef)|\bmain\s*\(", re.MULTILINE)
+TIDY = "clang-tidy-22"
+SOURCE_SUFFIXES = (".cpp", ".cc", ".cxx")
+SUFFIXES = (*SOURCE_SUFFIXES, ".hpp", ".hh", ".h", ".inc", ".ipp")
+
+# A few tests and an example use libraries that Debian's Boost lacks. Each of them says so in an #error.
+_NEWER_BOOST = "1.91"
+_NEEDS_NEWER_BOOST = re.compile(r'^#error "This needs a newer Boost', re.MULTILINE)
 _USING_DECLARATION = re.compile(r"\busing\s+\w*::[^=;]*;")
 _DIAGNOSTIC = re.compile(r"^(?=(?:.+:\d+:\d+: )?(?:error|warning): )", re.MULTILINE)
 _LOCATION = re.compile(r"(.+?):\d+:\d+: ")
 
 
 @dataclass(frozen=True)
-class Command:
-    """An entry of the compilation database."""
+class Run:
+    """One run of clang-tidy. `marker` exists if it has passed before, and is None if its file cannot be preprocessed."""
 
     file: Path
-    directory: str
     arguments: list[str]
+    marker: Path | None
 
-    def output(self) -> Path:
-        return Path(self.directory, self.arguments[self.arguments.index("-o") + 1]).resolve()
-
-    def preprocessor_flags(self) -> list[str]:
-        """The macros and include directories, each as one argument."""
-        flags = []
-        for argument, following in zip(self.arguments, self.arguments[1:]):
-            if argument == "-isystem":
-                flags.append(argument + following)
-            elif argument.startswith(("-I", "-D")):
-                flags.append(argument)
-        return flags
+    def has_passed(self) -> bool:
+        return self.marker is not None and self.marker.exists()
 
 
-def read_database(path: Path) -> list[Command]:
-    entries = json.loads(path.read_text(encoding="utf-8"))
-    return [Command(Path(entry["file"]).resolve(), entry["directory"], shlex.split(entry["command"])) for entry in entries]
+class Tidy:
+    """Runs clang-tidy with the commands of a configured build tree. Findings in exempt files are dropped."""
 
+    def __init__(self, root: Path, build: Path, exempt: set[Path]) -> None:
+        self._root = root
+        self._build = build
+        self._exempt = exempt
+        self._database = read_database(build)
+        self._passes = Passes(root, [TIDY], [__file__, database.__file__])
+        # Some tests compile sources of the product again. The first command is that of the product.
+        self._unit_of = {
+            source: unit for unit in reversed(self._database) for source in unit.sources
+            if source not in exempt and not source.is_relative_to(build)
+        }
 
-def files_read_by_each(commands: list[Command]) -> dict[Path, set[Path]]:
-    """For the source of each command: itself and all that it includes. A source that cannot be preprocessed is left out."""
-    entries = [{"file": str(each.file), "directory": each.directory, "arguments": each.arguments} for each in commands]
-    with tempfile.NamedTemporaryFile("w", suffix=".json", encoding="utf-8") as database:
-        json.dump(entries, database)
-        database.flush()
-        scan = _run([SCANNER, "-format=experimental-full", f"-compilation-database={database.name}"])
-    units = json.loads(scan.stdout)["translation-units"]
-    resolve = cache(lambda name: Path(name).resolve())
-    return {resolve(each["input-file"]): set(map(resolve, each["file-deps"])) for unit in units for each in unit["commands"]}
+    def runs_for(self, files: list[Path]) -> list[Run]:
+        sources = [file for file in files if file.suffix in SOURCE_SUFFIXES]
+        headers = [file for file in files if file.suffix not in SOURCE_SUFFIXES]
+        unit_of = {source: self._unit_of.get(source) or self._alone(source) for source in sources}
+        chosen = list(dict.fromkeys(unit_of.values()))
+        candidates = list(dict.fromkeys([*chosen, *self._unit_of.values()])) if headers else chosen
+        read = files_read_by_each(candidates)
+        for header in headers:
+            # A unit with other settings does not count, because tests are held to fewer checks.
+            settings = self._settings(header)
+            readers = [
+                unit for unit in candidates if header in read.get(unit.file, ()) and self._settings(unit.sources[0]) == settings
+            ]
+            if not readers:
+                chosen.append(self._alone(header))
+                read |= files_read_by_each(chosen[-1:])
+            elif not any(unit in chosen for unit in readers):
+                chosen.append(min(readers, key=lambda unit: len(read[unit.file])))
+        runs = [self._run(unit.file, unit, read) for unit in chosen]
+        # This check reads only the main file of a translation unit, so it finds nothing in a unity file.
+        return runs + [
+            self._run(source, unit, read, "--checks=-*,misc-unused-using-decls") for source, unit in unit_of.items()
+            if source != unit.file and _contains(source, _USING_DECLARATION)
+        ]
 
+    def check(self, run: Run) -> str:
+        """The findings of a run, or an empty string."""
+        done = subprocess.run([TIDY, *run.arguments], capture_output=True, text=True, errors="replace", check=False)
+        diagnostics = [text for text in _DIAGNOSTIC.split(done.stdout) if text.strip()]
+        # After an error in an inherited .clang-tidy file, clang-tidy goes on without that file.
+        if "Error parsing" in done.stderr or done.returncode not in (0, 1) or (done.returncode == 1 and not diagnostics):
+            return f"{TIDY} failed on {run.file} with exit code {done.returncode}:\n{done.stdout}{done.stderr}"
+        # Not with --exclude-header-filter: it sees a path as it was included, such as `tests/harness/../catch.hpp`.
+        findings = "".join(
+            text for text in diagnostics if _location(text) not in self._exempt or "[clang-diagnostic-error]" in text
+        )
+        if not findings and run.marker:
+            self._passes.record(run.marker)
+        return findings
 
-def inputs_of_each(files: list[Path], database: list[Command]) -> dict[Path, tuple[list[str], set[Path]]]:
-    """For each file that can be preprocessed: its flags, and all files on which its findings depend."""
-    flags = {file: _flags([file], database) for file in files}
-    compiler = shutil.which(COMPILER) or COMPILER
-    read = files_read_by_each([Command(file, str(file.parent), [compiler, *flags[file], "-c", str(file)]) for file in files])
-    return {file: (flags[file], read[file].union(_configuration_files(file))) for file in files if file in read}
+    def _run(self, file: Path, unit: Command, read: dict[Path, set[Path]], *options: str) -> Run:
+        """A run on the unit's own file or on one of its sources. Compiler warnings are left to the build."""
+        # A unity file is in the build tree, where clang-tidy would not find the settings of its sources.
+        settings = self._settings(unit.sources[0])
+        arguments = ["--quiet", f"--config-file={settings[0]}", *options, str(file), "--", *unit.flags(), "-w"]
+        marker = self._passes.marker(file, arguments, read[unit.file].union(settings)) if unit.file in read else None
+        return Run(file, arguments, marker)
 
+    def _settings(self, file: Path) -> list[Path]:
+        """The project's .clang-tidy files above a file, the nearest first."""
+        candidates = (directory / ".clang-tidy" for directory in file.parents if directory.is_relative_to(self._root))
+        return [candidate for candidate in candidates if candidate.is_file()]
 
-def groups(files: list[Path]) -> list[list[Path]]:
-    """Divides the files into groups that are worth trying as one translation unit. The groups of the first files come first."""
-    result = []
-    by_configuration = defaultdict(list)
-    for file in files:
-        if _contains(file, _NOT_IN_GROUPS):
-            result.append([file])
-        else:
-            by_configuration[_configuration_files(file)].append(file)
-    for similar in by_configuration.values():
-        size = math.ceil(len(similar) / math.ceil(len(similar) / _MAX_GROUP_SIZE))
-        result += [similar[start:start + size] for start in range(0, len(similar), size)]
-    places = {file: place for place, file in enumerate(files)}
-    return sorted(result, key=lambda group: places[group[0]])
+    def _alone(self, file: Path) -> Command:
+        """A command for a file that no unit reads, with the flags of the nearest directory that the build compiles."""
+        flags = [f"-isystem{self._newer_boost()}"] if _contains(file, _NEEDS_NEWER_BOOST) else []
+        for directory in file.parents:
+            if neighbours := [unit for unit in self._database if unit.sources[0].is_relative_to(directory)]:
+                flags += [flag for unit in neighbours for flag in unit.preprocessor_flags()]
+                break
+        # These are searched last. The file may use components that its neighbours do not.
+        flags += [flag for unit in self._database for flag in unit.preprocessor_flags() if flag.startswith("-I")]
+        compiler = shutil.which(database.COMPILER) or database.COMPILER
+        arguments = (compiler, "-x", "c++", "-std=c++23", *dict.fromkeys(flags), "-o", "unused.o", "-c", str(file))
+        return Command(file, str(self._build), arguments)
 
-
-def check(group: list[Path], database: list[Command], ignored: set[Path]) -> str:
-    """The findings in a group and in what it includes, except those in ignored files. Empty if there are none."""
-    flags = _flags(group, database)
-    if len(group) == 1:
-        return _tidy(group[0], flags, ignored)
-    with tempfile.TemporaryDirectory() as directory:
-        unit = _write_unit(Path(directory), group)
-        findings = _tidy(unit, [*flags, "-ferror-limit=0"], ignored)
-    # Usually two files define the same name, and the error is in the second.
-    locations = {_location(text) for text in _DIAGNOSTIC.split(findings) if "[clang-diagnostic-" in text}
-    if not locations and not findings.startswith(f"{TIDY} failed"):
-        return findings + "".join(_unused_using(file, database, ignored) for file in group)
-    rejected = [file for file in group if file in locations]
-    if len(rejected) in (0, len(group)):
-        rejected = group[len(group) // 2:]
-    accepted = [file for file in group if file not in rejected]
-    return check(accepted, database, ignored) + check(rejected, database, ignored)
-
-
-def _run(command: list[str]) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    def _newer_boost(self) -> Path:
+        """The include directory of the newer Boost. The first call downloads it."""
+        prefix = self._root / f"build/packages/boost-{_NEWER_BOOST}"
+        if not (prefix / "include/boost/redis").is_dir():
+            if not shutil.which("micromamba"):
+                raise ValueError("a file needs a newer Boost than Debian's: install micromamba, which downloads it")
+            print(f"linters: downloading the headers of Boost {_NEWER_BOOST} from conda-forge", flush=True)
+            subprocess.run(["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge",
+                            "--prefix", str(prefix), f"libboost-headers={_NEWER_BOOST}"], check=True)
+        return prefix / "include"
 
 
 def _contains(file: Path, pattern: re.Pattern[str]) -> bool:
     return bool(pattern.search(file.read_text(encoding="utf-8", errors="replace")))
 
 
-def _configuration_files(file: Path) -> tuple[Path, ...]:
-    """The .clang-tidy files above a file, the outermost first."""
-    candidates = (directory / ".clang-tidy" for directory in reversed(file.parents))
-    return tuple(candidate for candidate in candidates if candidate.is_file())
-
-
-def _write_unit(directory: Path, group: list[Path]) -> Path:
-    """Writes a source that includes the group, below copies of the group's .clang-tidy files."""
-    for configuration in _configuration_files(group[0]):
-        directory /= "nested"
-        directory.mkdir()
-        shutil.copy(configuration, directory)
-    unit = directory / "group.cpp"
-    unit.write_text("".join(f'#include "{file}"  // NOLINT(bugprone-suspicious-include)\n' for file in group), encoding="utf-8")
-    return unit
-
-
-def _unused_using(file: Path, database: list[Command], ignored: set[Path]) -> str:
-    """This check reads only the main file of a translation unit, so it finds nothing in a group."""
-    if not _contains(file, _USING_DECLARATION):
-        return ""
-    return _tidy(file, _flags([file], database), ignored, "--checks=-*,misc-unused-using-decls")
-
-
-def _flags(files: list[Path], database: list[Command]) -> list[str]:
-    own = [flag for file in files for command in _commands_for(file, database) for flag in command.preprocessor_flags()]
-    # Searched last. A file that the build does not compile may use components that its neighbours do not.
-    others = [flag for command in database for flag in command.preprocessor_flags() if flag.startswith("-I")]
-    return _BASE_FLAGS + list(dict.fromkeys(own + others))
-
-
-def _commands_for(file: Path, database: list[Command]) -> list[Command]:
-    """The first command that compiles a file. Without one, all commands of the nearest directory that has any."""
-    for command in database:
-        if command.file == file:
-            return [command]
-    for directory in file.parents:
-        if commands := [command for command in database if command.file.is_relative_to(directory)]:
-            return commands
-    return []
-
-
 def _location(diagnostic: str) -> Path | None:
     found = _LOCATION.match(diagnostic)
     return Path(found[1]).resolve() if found else None
-
-
-def _tidy(file: Path, flags: list[str], ignored: set[Path], *options: str) -> str:
-    done = _run([TIDY, "--quiet", *options, str(file), "--", *flags])
-    diagnostics = [text for text in _DIAGNOSTIC.split(done.stdout) if text.strip()]
-    # After an error in a .clang-tidy file, clang-tidy goes on without that file.
-    if "Error parsing" in done.stderr or done.returncode not in (0, 1) or (done.returncode == 1 and not diagnostics):
-        return f"{TIDY} failed on {file} with exit code {done.returncode}:\n{done.stdout}{done.stderr}"
-    # Not with --exclude-header-filter: it sees a path as it was included, such as `tests/harness/../catch.hpp`.
-    return "".join(text for text in diagnostics if _location(text) not in ignored or "[clang-diagnostic-error]" in text)

@@ -3,7 +3,7 @@
 
 In a unity build, another source of its piece might include what it lacks. BUILD is a configured tree without unity build.
 To save time, large headers are precompiled, but a source only gets those that it includes anyway.
-It leaves out the sources that have passed with the same content (passes.py), and those that are as in the release $SINCE.
+It leaves out the sources that have passed with the same content (passes.py).
 """
 
 import os
@@ -16,8 +16,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from changes import changed_since  # noqa: E402
-from clang_tidy import COMPILER, Command, files_read_by_each, read_database  # noqa: E402
+from database import COMPILER, Command, files_read_by_each, read_database  # noqa: E402
 from passes import Passes  # noqa: E402
 
 LARGE_HEADERS = ("string", "functional", "chrono", "fmt/format.h", "nlohmann/json.hpp",
@@ -35,7 +34,7 @@ def large_headers(files: set[Path]) -> Headers:
 def compile_like(command: Command, *words: str) -> str:
     """Runs the compiler with the flags of a command, and returns its findings."""
     # A precompiled header only fits sources of its own optimisation level and code model.
-    arguments = [*command.arguments[:command.arguments.index("-o")], "-O0", "-fPIC", *words]
+    arguments = [command.arguments[0], *command.flags(), "-O0", "-fPIC", *words]
     done = subprocess.run(arguments, cwd=command.directory, capture_output=True, text=True, errors="replace", check=False)
     return f"{done.stderr}{words[-1]}: exit code {done.returncode}\n" if done.returncode else ""
 
@@ -60,7 +59,7 @@ def check(commands: list[Command], directory: Path) -> str:
         words = ["-include-pch", str(max(usable, key=lambda file: file.stat().st_size))] if usable else []
         findings = compile_like(command, *words, "-fsyntax-only", str(command.file))
         if not findings and command.file in markers:
-            passes.record([markers[command.file]])
+            passes.record(markers[command.file])
         return findings
 
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
@@ -70,17 +69,14 @@ def check(commands: list[Command], directory: Path) -> str:
 def main() -> int:
     build, directories = Path(sys.argv[1]).resolve(), sys.argv[2:]
     by_file = {
-        command.file: command for command in read_database(build / "compile_commands.json") for directory in directories
+        command.file: command for command in read_database(build) for directory in directories
         if command.file.is_relative_to(Path.cwd() / directory) and command.output().is_relative_to(build / directory)
     }
     if not by_file:
         sys.exit(f"each_source.py: {build} compiles no source of these directories")
     commands = list(by_file.values())
-    if (release := os.environ.get("SINCE")) and (changed := changed_since(Path.cwd(), release)) is not None:
-        commands = [command for command in commands if str(command.file.relative_to(Path.cwd())) in changed]
-        print(f"each_source.py: {len(by_file) - len(commands)} sources are left out, because they are as in {release}")
     with tempfile.TemporaryDirectory() as scratch:
-        findings = check(commands, Path(scratch)) if commands else ""
+        findings = check(commands, Path(scratch))
     print(f"{findings}each_source.py: {'FAILED' if findings else 'no findings'} ({len(commands)} sources)")
     return 1 if findings else 0
 

@@ -14,7 +14,7 @@ USE = "std::string text;\n"
 
 
 class EachSource(unittest.TestCase):
-    def check(self, last_source, checked=()):
+    def check(self, last_source):
         root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         (root / "build").mkdir()
         (root / "core").mkdir()
@@ -27,9 +27,6 @@ class EachSource(unittest.TestCase):
         (root / "build/compile_commands.json").write_text(json.dumps(entries))
         command = [sys.executable, Path(__file__).resolve().with_name("each_source.py"), "build", "core"]
         environment = os.environ | {"XDG_CACHE_HOME": f"{root}/build"}
-        if checked:
-            script = f"git init -q && git add {' '.join(checked)} && git write-tree"
-            environment["SINCE"] = subprocess.check_output(["sh", "-c", script], cwd=root, text=True).strip()
         return subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
 
     def test_complete_sources_pass(self):
@@ -40,9 +37,6 @@ class EachSource(unittest.TestCase):
         done = self.check(USE)
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertIn("core/3.cpp:1:1: error:", done.stdout)
-
-    def test_only_changed_sources_are_checked_again(self):
-        self.assertIn("FAILED (1 sources)", self.check(USE, ["core/[012].cpp"]).stdout)
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -31,12 +32,15 @@ class Linters(unittest.TestCase):
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
 
-    def set_compiled(self, *names):
-        entries = [
-            {"directory": f"{self.root}/build", "file": f"{self.root}/{name}",
-             "command": f"{shutil.which('clang++-19')} -DVALUE=1 -o {name}.o -c '{self.root}/{name}'"}
-            for name in names
-        ]
+    def set_compiled(self, *units):
+        """Each unit is a list of sources, which get a unity file as from CMake."""
+        entries = []
+        for number, sources in enumerate(units):
+            unity = f"build/Unity/unity_{number}_cxx.cxx"
+            lines = [f'// NOLINTNEXTLINE(bugprone-suspicious-include)\n#include "{self.root}/{name}"\n' for name in sources]
+            self.write({unity: "".join(lines)})
+            command = f"{shutil.which('clang++-19')} -DVALUE=1 -o {number}.o -c '{self.root}/{unity}'"
+            entries.append({"directory": f"{self.root}/build", "file": f"{self.root}/{unity}", "command": command})
         self.write({"build/compile_commands.json": json.dumps(entries)})
 
     def lint(self, exit_code, *arguments, env=None):
@@ -83,33 +87,48 @@ class Linters(unittest.TestCase):
         self.lint(0, "good.sh")
         self.lint(1, "bad.sh")
 
-    def test_a_group_hides_no_findings_and_adds_none(self):
+    def test_a_unit_hides_no_findings_and_adds_none(self):
+        chained = "bool chained(int a) { return 1 == a == 3; }\n"
         self.write({
-            "tests/a.cpp": "static int same_name;\nbool chained(int a) { return 1 == a == 3; }\n",
-            "tests/b.cpp": "static int same_name;\n",
-            "tests/c.cpp": "namespace n { int unused; }\nusing n::unused;\n",
-            "tests/d.cpp": "#define HIDE\n",
-            "tests/e.cpp": f"#ifndef HIDE\n{BAD_CXX}#endif\n",
-            "tests/f.hpp": BAD_CXX,
+            "service/rpc/src/a.cpp": '#include "new.hpp"\n' + chained,
+            "service/rpc/src/b.cpp": "namespace n { int unused; }\nusing n::unused;\n",
+            "service/rpc/src/c.cpp": "#include <stddef.h>\n#include <cstdint>\n#include <cstdint>\n",
+            "service/rpc/src/new.hpp": BAD_CXX,
+            "service/rpc/src/unused.hpp": BAD_CXX,
+            "tests/main.cpp": BAD_CXX.replace("null", "exempt"),
+            "tests/new_test.cpp": BAD_CXX + chained,
         })
-        output = self.lint(1)
-        self.assertRegex(output, "c.cpp:2:.*misc-unused-using-decls")
-        self.assertRegex(output, "e.cpp:2:.*modernize-use-nullptr")
-        self.assertRegex(output, "f.hpp:1:.*modernize-use-nullptr")
-        self.assertEqual(output.count("error: "), 3, output)
+        self.set_compiled([f"service/rpc/src/{name}.cpp" for name in "abc"], ["tests/main.cpp", "tests/new_test.cpp"])
+        self.assertCountEqual(re.findall(r"(\w+\.[ch]pp):\d+:\d+: error: .*\[([\w-]+)", self.lint(1)), [
+            ("a.cpp", "bugprone-chained-comparison"),
+            ("b.cpp", "misc-unused-using-decls"),
+            ("c.cpp", "modernize-deprecated-headers"),
+            ("c.cpp", "readability-duplicate-include"),
+            ("new.hpp", "modernize-use-nullptr"),
+            ("unused.hpp", "modernize-use-nullptr"),
+            ("new_test.cpp", "modernize-use-nullptr"),
+        ])
+
+    def test_a_header_is_checked_in_one_unit_with_its_own_settings(self):
+        self.write({name: '#include "../core/new.hpp"\n' for name in ("core/a.cpp", "core/b.cpp", "tests/new_test.cpp")})
+        self.write({"core/new.hpp": "inline bool chained(int a) { return 1 == a == 3; }\n"})
+        self.set_compiled(["core/a.cpp"], ["core/b.cpp"], ["tests/new_test.cpp"])
+        self.assertRegex(self.lint(1, "core/new.hpp", "tests/new_test.cpp"), "(?s)in 2 runs.*new.hpp:1:.*chained-comparison")
 
     def test_a_file_that_the_build_lacks_gets_the_flags_of_its_neighbours(self):
         self.write({"tests/built.cpp": "", "tests/sub/good.cpp": "int value = VALUE;\n", "tests/bad.hpp": '#include "gone"\n'})
-        self.set_compiled("tests/built.cpp")
+        self.set_compiled(["tests/built.cpp"])
         self.lint(0, "tests/sub/good.cpp")
         self.assertIn("'gone' file not found", self.lint(1, "tests/bad.hpp"))
 
-    def test_only_what_the_caller_checks_is_skipped(self):
-        self.write({"core/built.cpp": '#include "used.hpp"\n', "core/used.hpp": BAD_CXX, "core/unused.hpp": BAD_CXX})
-        self.set_compiled("core/built.cpp")
-        output = self.lint(1, "--tidied", "core sim")
-        self.assertIn("/unused.hpp:1:", output)
-        self.assertNotIn("/used.hpp", output)
+    def test_only_a_file_that_asks_for_the_newer_boost_needs_it(self):
+        self.write({"tests/new.cpp": '#if !__has_include(<boost/redis/newer.hpp>)\n'
+                                     '#error "This needs a newer Boost"\n#endif\n',
+                    "tests/other.cpp": ""})
+        self.lint(0, "tests/other.cpp")
+        self.assertFalse((self.root / "build/packages").exists())
+        self.write({"build/packages/boost-1.91/include/boost/redis/newer.hpp": ""})
+        self.lint(0, "tests/new.cpp")
 
     def commit(self, files):
         self.write(files | {".gitignore": "build\n"})
@@ -117,10 +136,11 @@ class Linters(unittest.TestCase):
         script = f"git init -q && git add -A && git {settings} commit -qm x"
         return subprocess.check_output(["sh", "-c", f"{script} && git rev-parse HEAD"], cwd=self.root, text=True).strip()
 
-    def test_only_clang_tidy_leaves_out_what_a_release_had(self):
+    def test_clang_tidy_leaves_out_what_a_release_had_but_flake8_does_not(self):
         release = self.commit({"tests/old.cpp": BAD_CXX, "tests/old_test.py": "import os\n"})
         self.commit({"tests/committed.cpp": BAD_CXX.replace("null", "first")})
         self.write({"tests/untracked.cpp": BAD_CXX.replace("null", "second")})
+        self.set_compiled(["tests/old.cpp"], ["tests/committed.cpp"])
         output = self.lint(1, "--since", release)
         for name in ("old_test.py", "committed.cpp", "untracked.cpp"):
             self.assertIn(f"{name}:1:", output)
@@ -129,29 +149,37 @@ class Linters(unittest.TestCase):
         self.write({"tests/.clang-tidy": (ROOT / "tests/.clang-tidy").read_text() + "\n"})
         self.assertIn("old.cpp:1:", self.lint(1, "--since", release))
 
+    def test_mypy_checks_changed_files_and_those_that_import_them(self):
+        release = self.commit({
+            "bench/old.py": UNTYPED,
+            "bench/user.py": "from common import VALUE\n\nnumber: int = VALUE\n",
+            "bench/common.py": "VALUE = 1\n",
+        })
+        self.write({"bench/common.py": 'VALUE = "text"\n', "bench/new.py": UNTYPED})
+        output = self.lint(1, "--since", release)
+        self.assertRegex(output, r"user.py:3:.*\[assignment]")
+        self.assertIn("new.py:1:", output)
+        self.assertNotIn("old.py", output)
+        self.write({".mypy.ini": (ROOT / ".mypy.ini").read_text() + "\n"})
+        self.assertIn("old.py:1:", self.lint(1, "--since", release))
+
     def test_a_pass_counts_until_the_file_or_one_of_its_headers_changes(self):
         self.write({"tests/user.cpp": '#include "type.hpp"\nType value() { return 0; }\n',
                     "tests/type.hpp": "using Type = int;\n"})
-        self.assertIn("1 files checked, 0 passed before", self.lint(0, "tests/user.cpp"))
-        self.assertIn("0 files checked, 1 passed before", self.lint(0, "tests/user.cpp"))
+        self.set_compiled(["tests/user.cpp"])
+        self.assertIn("0 have passed before", self.lint(0, "tests/user.cpp"))
+        self.root = self.root.rename(self.root.with_name("another clone"))
+        self.set_compiled(["tests/user.cpp"])
+        self.assertIn("1 have passed before", self.lint(0, "tests/user.cpp"))
         self.write({"tests/type.hpp": "using Type = int*;\n"})
         for _ in range(2):
             self.assertRegex(self.lint(1, "tests/user.cpp"), "user.cpp:2:.*modernize-use-nullptr")
 
-    def test_files_beyond_the_time_are_listed_and_get_no_pass(self):
-        self.write({"tests/late.cpp": BAD_CXX})
-        self.assertIn("skipped by clang-tidy: tests/late.cpp", self.lint(0, "--cpu-minutes", "0"))
-        self.lint(1)
-
-    def test_the_newest_changes_come_first(self):
-        release = self.commit({"tests/a.cpp": "", "tests/b.cpp": "", "tests/c.cpp": ""})
-        for name in "bac":  # the macro gives each a run of its own
-            self.commit({f"tests/{name}.cpp": "#define ALONE\n" + BAD_CXX})
-        self.assertRegex(self.lint(1, "--since", release), "(?s)/c.cpp:2:.*/a.cpp:2:.*/b.cpp:2:")
-
     def test_an_invalid_configuration_fails(self):
         self.write({"tests/.clang-tidy": "Chekcs: '*'\n", "tests/new.cpp": ""})
-        self.assertIn("Error parsing", self.lint(1))
+        self.assertIn("unknown key 'Chekcs'", self.lint(1))
+        self.write({".clang-tidy": "Chekcs: '*'\n", "tests/.clang-tidy": "InheritParentConfig: true\nChecks: 'misc-*'\n"})
+        self.assertIn("unknown key 'Chekcs'", self.lint(1))
 
 
 if __name__ == "__main__":
