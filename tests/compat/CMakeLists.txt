@@ -43,6 +43,7 @@ piccolo_command_test("compat:released headers have the same names"
 compat_test("each installed header has a tier" headers_test.py)
 compat_test("the verdicts of the corpus" ../corpus/run_test.py)
 compat_test("the verdicts on the tests of releases" ../corpus/release_tests_test.py)
+compat_test("the cache of built releases" ../upgrade/build_release_test.py)
 
 compat_program(compat_world_faults world_faults.cpp piccolo::compat)
 piccolo_command_test("compat:fault functions of World" COMMAND compat_world_faults EXIT_CODE 0 OUTPUT "checks passed, 0 failed")
