@@ -5,7 +5,7 @@ import sys
 from collections import defaultdict
 from itertools import filterfalse
 from pathlib import Path
-from typing import Iterator
+from typing import Container, Iterator
 
 from clang.cindex import Cursor, CursorKind, Diagnostic, Index, TranslationUnit, conf
 
@@ -68,25 +68,34 @@ def _visible(header: str, contents: Contents) -> set[str]:
     return {word for word in seen if word.startswith("::")}
 
 
-def new_names(then: Contents, now: Contents) -> dict[str, list[str]]:
-    """Each name of a released namespace that is new to a released header, with these headers."""
+def new_names(then: Contents, now: Contents, frozen: Container[str]) -> dict[str, list[str]]:
+    """Each name of a released namespace that is new to one of the `frozen` headers, with these headers."""
     namespaces = {""} | {name.rpartition("::")[0] for names in then.values() for name in names}
     found = defaultdict(list)
-    for header in sorted(then):
+    for header in sorted(each for each in then if each in frozen):
         for name in _visible(header, now) - _visible(header, then):
             if not _is_signature(name) and name.rpartition("::")[0] in namespaces:
                 found[name].append(header)
     return dict(found)
 
 
+def _released(then: Contents) -> set[str]:
+    """What the headers declared. Users must not include the headers of `detail`."""
+    return {word for header, words in then.items() if "/detail/" not in header for word in words if word.startswith("::")}
+
+
 def _lost(then: Contents, now: Contents) -> list[str]:
-    """What a released header declared, and no header declares any more. Users must not include the headers of `detail`."""
-    released = {word for header, words in then.items() if "/detail/" not in header for word in words if word.startswith("::")}
-    return sorted(released.difference(*now.values()))
+    """What a released header declared, and no header declares any more."""
+    return sorted(_released(then).difference(*now.values()))
 
 
 def lost_names(then: Contents, now: Contents) -> list[str]:
     return [word for word in _lost(then, now) if not _is_signature(word)]
+
+
+def names_lost_by(header: str, then: Contents, now: Contents) -> list[str]:
+    """The released names that a program no longer gets by including this header."""
+    return sorted(filterfalse(_is_signature, (_visible(header, then) & _released(then)) - _visible(header, now)))
 
 
 def changed_signatures(then: Contents, now: Contents) -> set[str]:

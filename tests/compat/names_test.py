@@ -1,4 +1,4 @@
-"""Released names stay, and a released header gains none in a released namespace.
+"""Released names stay, and a header of 0.5.0 or earlier gains none in a released namespace.
 
 After `using namespace piccolo`, a new name could collide with a user's, and a new overload could make a call of a user's function
 ambiguous. A new alternative of a variant breaks its visitors, and another default changes what a released call does."""
@@ -9,9 +9,14 @@ import unittest
 from functools import cache
 from pathlib import Path
 
-from names import HERE, changed_signatures, lost_names, new_names, parse, read, read_with_signatures, released_headers
+from names import (HERE, changed_signatures, lost_names, names_lost_by, new_names, parse, read, read_with_signatures,
+                   released_headers)
 
 ROOT = HERE.parent.parent
+# The headers of 0.5.0 and earlier, and those that they included. All later ones may gain names.
+FROZEN = {header for commit in ("70d03fb", "bbf188f", "e511854", "1082bb4c") for header in read(HERE / commit / "names.txt")}
+MAIN_HEADERS = [f"piccolo/{name}.hpp"
+                for name in "piccolo rpc tls asio testing config replication replication/world programs".split()]
 
 
 @cache
@@ -28,12 +33,21 @@ class NamesTest(unittest.TestCase):
         now = current_headers()
         for then in map(read, releases):
             self.assertEqual(lost_names(then, now), [], "keep each released name, if need be in compat/")
-            found = new_names(then, now)
+            found = new_names(then, now, FROZEN)
             lines = [f"{name} is new in {', '.join(headers[:4])}" for name, headers in sorted(found.items())]
             if lines:
-                self.fail("\n".join(["use a nested namespace, or a header that no released header includes:", *lines]))
+                self.fail("\n".join(["use a nested namespace, or a header that no header of 0.5.0 includes:", *lines]))
 
-    def found_after_adding(self, text):
+    def test_main_headers_keep_their_names(self):
+        for then in map(read, HERE.glob("*/names.txt")):
+            for header in MAIN_HEADERS:
+                self.assertEqual(names_lost_by(header, then, current_headers()), [], header)
+
+    def test_a_lost_include_is_found(self):
+        then = {"main.hpp": {"part.hpp"}, "part.hpp": {"::piccolo::X"}}
+        self.assertEqual(names_lost_by("main.hpp", then, then | {"main.hpp": set()}), ["::piccolo::X"])
+
+    def found_after_adding(self, text, frozen=("piccolo/old.hpp",)):
         root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (root / "piccolo").mkdir()
         for name in ("old", "other", "added"):
@@ -42,7 +56,7 @@ class NamesTest(unittest.TestCase):
         then = parse(released, [root])
         with open(root / released[0], "a") as header:
             header.write(text)
-        return list(new_names(then, parse(released, [root])))
+        return list(new_names(then, parse(released, [root]), frozen))
 
     def test_each_kind_of_declaration_is_found(self):
         for text in ("class X;", "void X();", "using X = int;", "enum { X };", "template <class> concept X = true;",
@@ -55,6 +69,9 @@ class NamesTest(unittest.TestCase):
     def test_a_new_include_is_found(self):
         for name in ("added", "other"):
             self.assertEqual(self.found_after_adding(f'#include "piccolo/{name}.hpp"'), [f"::piccolo::{name}"])
+
+    def test_a_later_header_may_gain_names(self):
+        self.assertEqual(self.found_after_adding("namespace piccolo { int X; }", frozen=["piccolo/other.hpp"]), [])
 
     def test_nested_names_are_allowed(self):
         for text in ("namespace detail { int X; }", "namespace more { int X; }", "inline void old::f() {}"):

@@ -10,7 +10,7 @@ from typing import Any, Iterator
 
 HERE = Path(__file__).resolve().parent
 _HIDDEN_VARIABLES = re.compile("SHARD|^SLURM_ARRAY|^CI_NODE|^JOB_COMPLETION|^PICCOLO_OUT$|^COMPOSE_|^WORD$|^MERGED$|"
-                               "^TOKEN$|^PICCOLO_SHOW_SECRETS$")
+                               "^BUG$|^TOKEN$|^PICCOLO_SHOW_SECRETS$")
 
 
 class Workspace:

@@ -2,90 +2,23 @@
 
 import signal
 import socket
-import subprocess
 import sys
-import time
 import unittest
-from collections import defaultdict
-from http.client import HTTPConnection
 from pathlib import Path
 
+from rpc_wire import CREDIT, DATA, END, ERROR, GOODBYE, OPEN, REPLY, REQUEST, TIMEOUT, WireTest, frame, get_page, request
+
 CLUSTER = sys.argv[1]
-TIMEOUT = 60  # seconds
-HELLO = b"piccolo-rpc\1"
-REQUEST, REPLY, ERROR, CANCEL, HEARTBEAT, GOODBYE, OPEN, DATA, END, CREDIT = range(1, 11)
+DIRECTORY = Path(__file__).with_name("1082bb4c")
 METRICS = ['reloads_total{why="a \\"signal\\""} 1', "# TYPE reloads_total counter", "# TYPE is_up gauge", "is_up 1",
            "job_seconds_count 3", 'job_seconds_bucket{le="+Inf"} 3', "rpc_server_connections 1", "rpc_server_open_streams 1",
            "rpc_server_open_requests 0", 'rpc_server_calls_total{request="Who"} 1',
            'rpc_server_sent_messages_total{request="Count"} 3']
 
 
-def frame(kind, number, rest=""):
-    return f"{kind:02x}{number:016x}{rest}".replace(" ", "")
-
-
-def request(kind, number, name, message):
-    return frame(kind, number, f"00000000 {len(name):02x} {name.encode().hex()} {message}")
-
-
-class StreamsTest(unittest.TestCase):
-    """Frames are in hexadecimal. docs/reference/rpc-protocol.md describes them. How frames split a stream is not promised."""
-
-    def start(self, *words):
-        program = subprocess.Popen([CLUSTER, *words], stdout=subprocess.PIPE, cwd=Path(__file__).with_name("1082bb4c"))
-        self.enterContext(program)
-        self.addCleanup(program.kill)
-        return program
-
-    def greet(self, connection, open_requests, features="01"):
-        self.connection = self.enterContext(connection)
-        connection.settimeout(TIMEOUT)
-        self.file = self.enterContext(connection.makefile("rwb"))
-        self.data = defaultdict(bytes)
-        self.send(f"{HELLO.hex()} 0000ea60 00100000 {open_requests:08x} {features}")
-        hello = self.read()
-        self.assertTrue(hello.startswith(HELLO) and hello[24] & 1, hello)
-
-    def send(self, *frames):
-        for content in map(bytes.fromhex, frames):
-            self.file.write(len(content).to_bytes(4, "big") + content)
-        self.file.flush()
-
-    def read(self):
-        content = self.file.read(int.from_bytes(self.file.read(4), "big"))
-        self.assertTrue(content, "the connection has ended")
-        return content
-
-    def receive(self, is_enough=lambda: False):
-        """Collects the data of streams, and returns the next frame that is neither data, a credit nor a heartbeat."""
-        while not is_enough():
-            content = self.read()
-            if content[0] == DATA:
-                self.data[int.from_bytes(content[1:9], "big")] += content[9:]
-            elif content[0] not in (HEARTBEAT, CREDIT):
-                return content.hex()
-        return None
-
-    def expect(self, number, data, kind, rest=""):
-        self.assertEqual(self.receive(), frame(kind, number, rest))
-        self.assertEqual(self.data.pop(number, b""), bytes.fromhex(data))
-
-    def page(self, port, path):
-        deadline = time.monotonic() + TIMEOUT
-        while True:
-            connection = HTTPConnection("127.0.0.2", port, timeout=TIMEOUT)
-            self.addCleanup(connection.close)
-            try:
-                connection.request("GET", path)
-            except ConnectionRefusedError:
-                self.assertLess(time.monotonic(), deadline)
-                continue
-            response = connection.getresponse()
-            self.assertEqual(response.status, 200)
-            return response.read().decode()
-
+class StreamsTest(WireTest):
     def test_an_old_client(self):
-        server = self.start("serve")
+        server = self.start([CLUSTER, "serve"], DIRECTORY)
         port = int(server.stdout.readline())
         self.greet(socket.create_connection(("127.0.0.1", port)), 0)
         self.send(request(OPEN, 1, "Count", "81 02"))
@@ -110,8 +43,9 @@ class StreamsTest(unittest.TestCase):
         self.assertIsNone(self.receive(lambda: len(self.data[7]) >= 5))
         server.send_signal(signal.SIGHUP)
         self.assertEqual(server.stdout.readline(), b"reloaded\n")
-        self.assertEqual(set(METRICS) - set(self.page(port, "/metrics").split("\n")), set())
-        self.page(port, "/livez")
+        code, page = get_page("127.0.0.2", port, "/metrics")
+        self.assertEqual((code, set(METRICS) - set(page.split("\n"))), (200, set()))
+        self.assertEqual(get_page("127.0.0.2", port, "/livez")[0], 200)
         server.terminate()
         self.assertEqual({self.receive(), self.receive()}, {frame(GOODBYE, 7), frame(ERROR, 7, "00 000d")})
         self.connection.shutdown(socket.SHUT_RDWR)
@@ -120,7 +54,7 @@ class StreamsTest(unittest.TestCase):
     def accept(self, mode, features):
         with socket.create_server(("127.0.0.1", 0)) as listener:
             listener.settimeout(TIMEOUT)
-            client = self.start(mode, str(listener.getsockname()[1]))
+            client = self.start([CLUSTER, mode, str(listener.getsockname()[1])], DIRECTORY)
             self.greet(listener.accept()[0], 128, features)
         return client
 

@@ -92,9 +92,9 @@ class Store:
 
     base_port = DEFAULT_BASE_PORT  # of the one store that runs; the addresses of the members are part of the samples
 
-    def __init__(self, piccolo: str, root: Path) -> None:
+    def __init__(self, program: str, root: Path) -> None:
         self.settings = 'log_bytes = 262144\nrequest_timeout = "30s"'  # of [store]
-        self.piccolo, self.root = str(Path(piccolo).resolve()), root
+        self.program, self.root = str(Path(program).resolve()), root
         self.nodes: dict[int, subprocess.Popen[bytes]] = {}
 
     def configure(self, member: int, members: list[int]) -> str:
@@ -106,7 +106,7 @@ class Store:
 
     def start(self, member: int, members: list[int]) -> None:
         with open(self.root / f"n{member}.out", "ab") as log:
-            command = [self.piccolo, "node", "-c", self.configure(member, members)]
+            command = [self.program, "node", "-c", self.configure(member, members)]
             self.nodes[member] = subprocess.Popen(command, cwd=self.root, stdout=log, stderr=log)
 
     def stop(self, member: int, kill: bool = True) -> None:
@@ -136,7 +136,7 @@ class Store:
         self.wait_until("all members applied the log", is_settled)
 
     def run(self, *words: str) -> str:
-        done = subprocess.run([self.piccolo, *words], cwd=self.root, capture_output=True, text=True, timeout=TIMEOUT, check=False)
+        done = subprocess.run([self.program, *words], cwd=self.root, capture_output=True, text=True, timeout=TIMEOUT, check=False)
         if done.returncode != 0:
             raise AssertionError(f"{words}: exit code {done.returncode}: {done.stderr}")
         return done.stdout
@@ -146,12 +146,12 @@ class Store:
 
 
 @contextmanager
-def temporary_store(piccolo: str) -> Iterator[Store]:
+def temporary_store(program: str, kind: type[Store] = Store) -> Iterator[Store]:
     """The ports are fixed, so this waits for the tests of other build directories."""
     lock_path = Path(tempfile.gettempdir()) / f"piccolo-compat-{os.getuid()}.lock"
     with tempfile.TemporaryDirectory() as root, open(lock_path, "ab") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        store = Store(piccolo, Path(root))
+        store = kind(program, Path(root))
         try:
             yield store
         finally:

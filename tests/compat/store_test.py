@@ -1,27 +1,24 @@
-"""store_test.py PICCOLO: the data directories and backups of all releases open with their whole content."""
+"""store_test.py PICCOLO ARCHIVE [TEST]: the data directories and the backup of a release open with their whole content."""
 
 import json
 import shutil
 import sys
 import unittest
-from pathlib import Path
 
 from store import DEFAULT_BASE_PORT, Store, address, ask, describe_keys, digest, info, temporary_store
 
-PICCOLO = sys.argv[1]
-ARCHIVES = sorted(Path(__file__).resolve().parent.glob("*/samples/store.tar.?z"))
+PICCOLO, ARCHIVE, *TESTS = sys.argv[1:]
 TTL_TOLERANCE = 600_000  # ms. The store's time stands still while no member runs, so the date does not matter.
+# This member replays the old log at both openings, and sends it to a new member. A backup gives each other one a new snapshot.
+KEEPS_ITS_LOG = 2
 
 
 class StoreTest(unittest.TestCase):
-    def for_each_archive(self, check):
-        self.assertTrue(ARCHIVES)
-        for archive in ARCHIVES:
-            with self.subTest(archive.parts[-3]), temporary_store(PICCOLO) as store:
-                shutil.unpack_archive(archive, store.root)
-                expected = json.loads((store.root / "expected.json").read_text())
-                Store.base_port = expected.get("base port", DEFAULT_BASE_PORT)
-                check(store, expected)
+    def setUp(self):
+        self.store = self.enterContext(temporary_store(PICCOLO))
+        shutil.unpack_archive(ARCHIVE, self.store.root)
+        self.expected = json.loads((self.store.root / "expected.json").read_text())
+        Store.base_port = self.expected.get("base port", DEFAULT_BASE_PORT)
 
     def assert_keys(self, member, keys, is_restored):
         found = describe_keys(member)
@@ -54,7 +51,8 @@ class StoreTest(unittest.TestCase):
             self.assertIsInstance(value, bytes, (bytes.fromhex(key), value))
             self.assertEqual(digest(value), described, bytes.fromhex(key))
 
-    def check_directories(self, store, expected):
+    def test_directories(self):
+        store, expected = self.store, self.expected
         members = expected["members"]
         for opening in (1, 2):  # the second time with a new entry after the old ones, and after SIGKILL
             for member in members:
@@ -64,6 +62,9 @@ class StoreTest(unittest.TestCase):
                 store.administer(member, "member", "lead", address(member))
                 self.assert_content(member, expected, "store")
                 self.assertEqual(info(member)["data"], "ok")
+                self.assertIn(info(member)["founding_hosts"], ("0", "3"))
+                if opening == 1 and member != KEEPS_ITS_LOG:
+                    store.administer(member, "backup", "-o", "new.backup")
             self.assertNotIn("Repairing", store.logs())  # that would hide files which cannot be read
             status = json.loads(store.administer(members[0], "status", "--json"))
             self.assertEqual(sorted(row["address"] for row in status["members"]), [address(member) for member in members])
@@ -79,11 +80,12 @@ class StoreTest(unittest.TestCase):
 
     def check_new_member(self, store, expected):
         store.start(4, [*expected["members"], 4])
-        for action in ("add", "lead"):
-            store.administer(expected["members"][0], "member", action, address(4))
+        for action, member in ("lead", KEEPS_ITS_LOG), ("add", 4), ("lead", 4):
+            store.administer(KEEPS_ITS_LOG, "member", action, address(member))
         self.assert_content(4, expected, "store")
 
-    def check_backup(self, store, expected):
+    def test_backups(self):
+        store, expected = self.store, self.expected
         sources = [(5, "backup", "backup")] + [(6, "n2", "store")] * ("store keys" in expected)
         for member, source, part in sources:
             store.run("restore", source, "-c", store.configure(member, [member]))
@@ -92,12 +94,6 @@ class StoreTest(unittest.TestCase):
             self.assert_content(member, expected, part, is_restored=True)
             store.stop(member)
 
-    def test_data_directories(self):
-        self.for_each_archive(self.check_directories)
-
-    def test_backup(self):
-        self.for_each_archive(self.check_backup)
-
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=[sys.argv[0], *TESTS])
