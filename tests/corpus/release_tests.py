@@ -2,6 +2,7 @@
 """Runs the earlier releases' own tests of the public API, unchanged, against an installed Piccolo.
 
 The tests come from the history of this clone. release_tests.toml says which of them run, and lists the expected differences.
+A file of test cases that several releases have unchanged runs only with the first of them.
 Exit code 1 if any other test fails, if a listed one passes, or if the tests no longer compile."""
 
 import argparse
@@ -33,12 +34,18 @@ def extract(commit: str, directory: Path) -> Path:
     return directory / "tests"
 
 
-def build(tests: Path, directories: list[str], prefix: Path, tree: Path) -> bool:
+def repeated_files(tests: Path, earlier: list[Path]) -> set[str]:
+    """The files of test cases in `tests` that one of the `earlier` directories has with the same name and content."""
+    return {str(file.relative_to(tests)) for directory in earlier for old in sorted(directory.glob("*_test.cpp"))
+            if (file := tests / directory.name / old.name).exists() and file.read_bytes() == old.read_bytes()}
+
+
+def build(tests: Path, directories: list[str], left_out: list[str], prefix: Path, tree: Path) -> bool:
     launcher = ["-DCMAKE_CXX_COMPILER_LAUNCHER=" + ";".join(["bash", str(ROOT / "cmake/cached_compile"), ccache, str(ROOT)])
                 for ccache in filter(None, [shutil.which("ccache")])]
     configure = ["cmake", "-S", str(HERE / "release_tests"), "-B", str(tree), "-GNinja", f"-Dpiccolo_ROOT={prefix}",
-                 f"-DTESTS={tests}", f"-DDIRECTORIES={';'.join(directories)}", "-DPython3_EXECUTABLE=/usr/bin/python3",
-                 "--log-level=WARNING", *launcher]
+                 f"-DTESTS={tests}", f"-DDIRECTORIES={';'.join(directories)}", f"-DLEFT_OUT={';'.join(left_out)}",
+                 "-DPython3_EXECUTABLE=/usr/bin/python3", "--log-level=WARNING", *launcher]
     compile_all = ["cmake", "--build", str(tree), "--parallel", str(len(os.sched_getaffinity(0))), "--", "-k", "0"]
     return all(subprocess.run(command, check=False).returncode == 0 for command in (configure, compile_all))
 
@@ -81,9 +88,12 @@ def judge(outcomes: Outcomes, expected: dict[str, str], varying: Container[str] 
 
 
 def check_release(commit: str, settings: dict[str, Any], prefix: Path, out: Path) -> bool:
-    print(f"\nThe tests of {commit}: {' '.join(settings['directories'][commit])}", flush=True)
-    tree = out / commit / "build"
-    if not build(extract(commit, out / commit), settings["directories"][commit], prefix, tree):
+    directories = settings["directories"]
+    tests, tree = extract(commit, out / commit), out / commit / "build"
+    earlier = list(directories)[:list(directories).index(commit)]
+    repeated = repeated_files(tests, [extract(each, out / each) / name for each in earlier for name in directories[each]])
+    print(f"\nThe tests of {commit}: {' '.join(directories[commit])}, without {len(repeated)} repeated files", flush=True)
+    if not build(tests, directories[commit], sorted(repeated.union(settings["internal"])), prefix, tree):
         print(f"BROKEN: the tests of {commit} no longer compile")
         return False
     outcomes = run(prefix, tree)

@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from release_tests import judge, run
+from release_tests import judge, repeated_files, run
 
 
 class ReleaseTests(unittest.TestCase):
@@ -47,6 +47,15 @@ class ReleaseTests(unittest.TestCase):
 
     def test_no_tests_are_no_pass(self):
         self.assertFalse(judge({}, {})[1])
+
+    def test_only_unchanged_files_of_cases_are_left_out(self):
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for release in ("old", "new"):
+            for name, text in [("sim/same_test.cpp", ""), ("sim/changed_test.cpp", release), (f"sim/{release}_test.cpp", ""),
+                               ("sim/helper.cpp", ""), ("unlisted/same_test.cpp", "")]:
+                (root / release / name).parent.mkdir(parents=True, exist_ok=True)
+                (root / release / name).write_text(text)
+        self.assertEqual(repeated_files(root / "new", [root / "old/sim"]), {"sim/same_test.cpp"})
 
 
 if __name__ == "__main__":

@@ -43,9 +43,13 @@ link_line() {
     ./a.out
 }
 
+pkg_config() {
+    PKG_CONFIG_PATH=$PREFIX/lib/pkgconfig pkg-config "$@"
+}
+
 link_with_pkg_config() {
     local flags
-    flags=$(PKG_CONFIG_PATH=$PREFIX/lib/pkgconfig pkg-config --libs "piccolo-$1")
+    flags=$(pkg_config --libs "piccolo-$1")
     compile_user_of "$1"
     xargs g++ ~/"$1.o" <<<"$flags"
     ./a.out
