@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "piccolo/core/with_timeout.hpp"
 
@@ -61,6 +62,33 @@ NameWatch::Verdict NameWatch::judge(const Answer& answer, std::optional<Address:
   }
   partial_answers_ = {};
   return Verdict::current;
+}
+
+void FamilyWatch::add(const std::vector<Endpoint>& answer, TimePoint now) {
+  std::optional<Address::Family> lacked;
+  for (const Address::Family family : {Address::Family::v4, Address::Family::v6}) {
+    if (!has_family(answer, family)) lacked = family;
+  }
+  if (std::exchange(lacked_, lacked) != lacked) since_ = now;
+  const Duration time = now - since_;
+  const bool is_final = time >= partial_time_min && time / partial_intervals >= interval_;
+  // An answer without any of the earlier addresses is about another machine.
+  if (!lacked || is_final || std::ranges::find_first_of(answer, addresses_) == answer.end()) {
+    addresses_ = answer;
+    return;
+  }
+  std::erase_if(addresses_, [lacked](const Endpoint& each) {
+    return each.address.canonical().family() != lacked;
+  });
+  addresses_.insert(addresses_.begin(), answer.begin(), answer.end());
+}
+
+std::optional<Address::Family> FamilyWatch::missing(TimePoint now) const noexcept {
+  return now - since_ < partial_time_min ? lacked_ : std::nullopt;
+}
+
+Duration FamilyWatch::pause(TimePoint now) const noexcept {
+  return missing(now) ? std::min(interval_, partial_time_min) : interval_;
 }
 
 }  // namespace piccolo::detail

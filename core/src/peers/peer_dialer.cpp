@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/with_timeout.hpp"
@@ -82,9 +81,39 @@ bool PeerDialer::any_is_self(std::span<const Endpoint> targets) {
   return true;
 }
 
-bool PeerDialer::claim(std::span<const Endpoint> addresses) {
+void PeerDialer::release() noexcept {
   claim_.reset();
-  return static_cast<bool>(claim_.emplace(table_.claim(addresses)));
+  doubt_.reset();
+}
+
+std::optional<PeerDialer::Attempt> PeerDialer::claim(const std::vector<Endpoint>& addresses) {
+  release();
+  PeerTable::Claim known = table_.claim(addresses);
+  if (!known) return Attempt::claimed;
+  if (table_.may_be_duplicate(known)) return Attempt::in_doubt;
+  const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
+  if (missing && !has_family(addresses, *missing)) {
+    PeerTable::Claim unknown = table_.claim_unknown(*missing, host_.port);
+    if (!unknown) return Attempt::in_doubt;
+    doubt_.emplace(std::move(unknown));
+  }
+  claim_.emplace(std::move(known));
+  return std::nullopt;
+}
+
+bool PeerDialer::renew_claim(const std::vector<Endpoint>& answer, const Endpoint& remote) {
+  families_.add(answer, env_.clock.now());
+  if (!claim(families_.addresses())) return true;
+  claim_.emplace(table_.claim({&remote, 1}));
+  std::vector<Endpoint> others = answer;
+  std::erase_if(others, [&remote](const Endpoint& each) {
+    return each.address.canonical().family() == remote.address.family();
+  });
+  return static_cast<bool>(table_.claim(others));
+}
+
+void PeerDialer::drop_expired_doubt() noexcept {
+  if (!families_.missing(env_.clock.now())) doubt_.reset();
 }
 
 // Tries the addresses of the host in turn until one answers.
@@ -92,14 +121,16 @@ Task<PeerDialer::Attempt> PeerDialer::try_host() {
   has_met_self_ = false;
   if (is_own_entry()) co_return Attempt::is_self;
   const Answer targets = co_await look_up(env_, host_, timing_);
-  claim_.reset();
+  release();
   if (!targets) {
     env_.log.debug("Resolving [{}] failed: {}", host_, in_words(targets.error()));
     lookup_failed(targets.error());
     co_return Attempt::failed;
   }
-  if (any_is_self(*targets)) co_return Attempt::is_self;
-  if (!claim(*targets)) co_return Attempt::claimed;
+  if (!is_address_) families_.add(*targets, env_.clock.now());
+  const std::vector<Endpoint>& known = is_address_ ? *targets : families_.addresses();
+  if (any_is_self(known)) co_return Attempt::is_self;
+  if (const std::optional<Attempt> refusal = claim(known)) co_return *refusal;
   resolved(*targets);
   std::error_code error;
   for (const Endpoint& target : *targets) {
@@ -115,8 +146,8 @@ Task<PeerDialer::Attempt> PeerDialer::try_host() {
 Task<void> PeerDialer::run() {
   RetryDelays backoff(timing_.retry, timing_.retry_max, timing_.retry_jitter_percent,
                       env_.random.stream("node.backoff", site_hash(host_.to_string())));
-  const bool literal = Address::parse(host_.host).has_value();
   bool was_claimed = false;
+  bool was_in_doubt = false;
   for (;;) {
     Attempt result = Attempt::failed;
     try {
@@ -126,7 +157,7 @@ Task<void> PeerDialer::run() {
     } catch (...) {
       handle_failure(env_.failures, std::current_exception());
     }
-    if (!keeps_claim_) claim_.reset();
+    if (!keeps_claim_) release();
     if (result == Attempt::is_self && !was_self_) {
       env_.log.info("Not connecting to [{}]: that is this node", host_);
     }
@@ -135,8 +166,14 @@ Task<void> PeerDialer::run() {
     if (result == Attempt::claimed && !std::exchange(was_claimed, true)) {
       env_.log.info("Not connecting to [{}]: it is connected under another name", host_);
     }
+    if (result == Attempt::in_doubt && !std::exchange(was_in_doubt, true)) {
+      env_.log.info(
+          "Not connecting to [{}] yet: it may be connected through the other address family",
+          host_);
+    }
     // A name may lead to another host later, and so may the address of a forwarder.
-    if (result == Attempt::is_self && ((literal && !has_met_self_) || is_own_entry())) co_return;
+    if (result == Attempt::is_self && ((is_address_ && !has_met_self_) || is_own_entry()))
+      co_return;
     if (result == Attempt::connected) backoff.reset();
     try {
       const auto slept = co_await env_.clock.sleep_for(backoff.next());

@@ -23,11 +23,19 @@ std::set<HostPort> members_of_group(const std::vector<Endpoint>& found, Address:
   return members;
 }
 
+Address::Family family_of(const std::set<HostPort>& members) {
+  return Address::parse(members.begin()->host)->family();
+}
+
 }  // namespace
 
 PeerList::PeerList(Env& env, std::span<const HostPort> hosts, std::span<const HostPort> groups,
-                   const TimingConfig& timing, Duration lookup_interval)
-    : env_(env), groups_(groups), timing_(timing), lookup_interval_(lookup_interval) {
+                   const TimingConfig& timing, Duration lookup_interval, PeerTable& table)
+    : env_(env),
+      groups_(groups),
+      timing_(timing),
+      lookup_interval_(lookup_interval),
+      table_(table) {
   unstarted_.reserve(hosts.size());
   for (const HostPort& host : hosts)
     unstarted_.push_back(entries_.emplace(host, Entry{.is_listed = true}));
@@ -83,6 +91,7 @@ Task<void> PeerList::keep_entry(Entries::iterator place) {
     ended->fiber = nullptr;
     ended->has_ended = true;
     end_if_unwanted(place);
+    ended_.notify();
   };
   const std::unique_ptr<Entry, decltype(end)> entry(&place->second, end);
   entry->fiber = co_await this_fiber();
@@ -91,6 +100,7 @@ Task<void> PeerList::keep_entry(Entries::iterator place) {
     const std::string& name = entry->groups > 0 ? *entry->group_name : place->first.host;
     co_await keep_(place->first, name);
     if (!entry->is_canceled || !entry->is_wanted()) co_return;
+    ended_.notify();
     entry->is_canceled = false;
     entry->fiber->retract_cancel();
   }
@@ -110,9 +120,25 @@ void PeerList::replace_members(const HostPort& group, std::set<HostPort>& member
   }
 }
 
+// Removes all members, and waits until their tasks have closed their connections.
+Task<Result<void>> PeerList::end_members(const HostPort& group, std::set<HostPort>& members) {
+  const std::set<HostPort> before = members;
+  replace_members(group, members, {});
+  const auto is_ending = [this](const HostPort& each) {
+    return entries_.contains(each) && !contains(each);
+  };
+  Result<void> waited;
+  while (waited && std::ranges::any_of(before, is_ending)) waited = co_await ended_.wait();
+  co_return waited;
+}
+
 Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferred) {
   std::set<HostPort> members;
   NameWatch watch(lookup_interval_);
+  FamilyWatch families(lookup_interval_);
+  // Held while the members have the other family only because the answer may be partial. Other
+  // entries could reach the same machines through the preferred family.
+  std::optional<PeerTable::Claim> doubt;
   RareLine failures(LogLevel::warn);
   const auto is_connected = [this](const HostPort& each) {
     return connected == nullptr || connected->contains(each);
@@ -120,25 +146,36 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
   for (Result<void> slept; slept;) {
     const Answer found = co_await look_up(env_, group, timing_);
     if (!found && is_canceled(found.error())) co_return;
+    const TimePoint now = env_.clock.now();
+    if (found) families.add(*found, now);
+    const bool is_in_doubt = families.missing(now) == preferred;
     std::optional<Address::Family> in_use;
-    if (!members.empty() && !(found && has_family(*found, preferred)))
-      in_use = Address::parse(members.begin()->host)->family();
+    if (!members.empty() && !(found && has_family(*found, preferred))) in_use = family_of(members);
     const NameWatch::Verdict verdict =
-        watch.judge(found, in_use, std::ranges::any_of(members, is_connected), env_.clock.now());
+        watch.judge(found, in_use, std::ranges::any_of(members, is_connected), now);
+    bool is_accepted = false;
     if (verdict == NameWatch::Verdict::current) {
-      replace_members(group, members, members_of_group(*found, preferred));
-    } else if (verdict == NameWatch::Verdict::gone && !members.empty()) {
+      std::set<HostPort> next = members_of_group(*found, preferred);
+      if (!members.empty() && !next.empty() && family_of(next) != family_of(members)) {
+        const Result<void> ended = co_await end_members(group, members);
+        if (!ended) co_return;
+      }
+      is_accepted = !is_in_doubt || doubt.emplace(table_.claim_unknown(preferred, group.port));
+      if (is_accepted) replace_members(group, members, std::move(next));
+    }
+    if (verdict == NameWatch::Verdict::gone && !members.empty()) {
       env_.log.warn("The group [{}] no longer exists; removing its {} peers", group,
                     members.size());
       replace_members(group, members, {});
-    } else {
+    } else if (!is_accepted) {
       const std::string why =
           found ? "the answer lacks an address family" : error_name(found.error());
-      env_.log.log(failures.count(env_.clock.now()),
-                   "Cannot look up the group [{}]: {}; keeping its {} peers", group, why,
-                   members.size());
+      env_.log.log(failures.count(now), "Cannot look up the group [{}]: {}; keeping its {} peers",
+                   group, why, members.size());
     }
-    const Duration pause = found ? lookup_interval_ : std::min(lookup_interval_, timing_.retry_max);
+    if (!is_in_doubt) doubt.reset();
+    const Duration pause =
+        found ? families.pause(now) : std::min(lookup_interval_, timing_.retry_max);
     slept = co_await env_.clock.sleep_for(pause);
   }
 }

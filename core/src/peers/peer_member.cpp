@@ -77,8 +77,7 @@ void PeerMember::report_loss(LogLevel level, std::string_view why) {
 
 // A connection to the former owner of a name could stay healthy forever.
 Task<std::string_view> PeerMember::until_moved() {
-  const bool is_address = Address::parse(host_.host).has_value();
-  if (is_address) {
+  if (is_address_) {
     Changes never;
     co_await never.wait();
     co_return "";
@@ -86,16 +85,19 @@ Task<std::string_view> PeerMember::until_moved() {
   const Endpoint remote = remote_.canonical();
   NameWatch watch(set_.options_.lookup_interval);
   for (;;) {
-    const auto slept = co_await env_.clock.sleep_for(set_.options_.lookup_interval);
+    const auto slept = co_await env_.clock.sleep_for(families_.pause(env_.clock.now()));
     if (!slept) co_return "";
     const Answer found = co_await look_up(env_, host_, timing_);
     const NameWatch::Verdict verdict =
         watch.judge(found, remote.address.family(), true, env_.clock.now());
     if (verdict == NameWatch::Verdict::gone) co_return "its name no longer exists";
-    if (verdict == NameWatch::Verdict::uncertain) continue;
+    if (verdict == NameWatch::Verdict::uncertain) {
+      drop_expired_doubt();
+      continue;
+    }
     if (std::ranges::count(*found, remote, &Endpoint::canonical) == 0)
       co_return "its name has another address now";
-    if (!claim(*found)) claim({&remote_, 1});
+    if (!renew_claim(*found, remote)) co_return "it is connected under another name";
   }
 }
 

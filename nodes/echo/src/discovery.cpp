@@ -37,8 +37,10 @@ Task<Result<void>> run_peer(Env& env, Stream stream, NodeState& node) {
 
 class EchoDialer final : public detail::PeerDialer {
  public:
-  EchoDialer(Env& env, HostPort host, NodeState& node) noexcept
-      : PeerDialer(env, std::move(host), node.config.timing, node.self, node.peers), node_(node) {}
+  EchoDialer(Env& env, HostPort host, NodeState& node)
+      : PeerDialer(env, std::move(host), node.config.timing, node.config.lookup_interval, node.self,
+                   node.peers),
+        node_(node) {}
 
  private:
   Task<Result<void>> use(Stream stream) override {

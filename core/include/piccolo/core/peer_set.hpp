@@ -105,6 +105,7 @@ class BasicPeerSet {
 
   Env& env_;
   const PeerOptions options_;
+  PeerTable table_;
   detail::PeerList list_;
   Address bound_;
   std::set<HostPort> left_out_;  // this node, and second names of peers
@@ -116,7 +117,6 @@ class BasicPeerSet {
                            const MetricsWriter::Labels& /*labels*/) const {}
 
   Self self_;
-  PeerTable table_;
   std::set<HostPort> connected_;
   std::set<HostPort> own_entries_;  // those that have last led to this node
   Changes changed_;

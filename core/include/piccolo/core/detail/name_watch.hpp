@@ -53,4 +53,27 @@ class NameWatch {
   Series partial_answers_;
 };
 
+// Works out which addresses belong to a name whose answers have only one address family. The name
+// may really have no others, or the answer may be partial, and only time can tell these apart.
+class FamilyWatch {
+ public:
+  explicit FamilyWatch(Duration lookup_interval) noexcept : interval_(lookup_interval) {}
+
+  void add(const std::vector<Endpoint>& answer, TimePoint now);
+
+  // The latest answer. If it is a part of an earlier answer with both families, this also has the
+  // other family of that one, for as long as a `NameWatch` would keep its connections.
+  const std::vector<Endpoint>& addresses() const noexcept { return addresses_; }
+  // The family that the latest answer lacks, unless the answers have lacked it for a minute.
+  std::optional<Address::Family> missing(TimePoint now) const noexcept;
+  // The time until the next lookup. It is at most a minute while a family is `missing`.
+  Duration pause(TimePoint now) const noexcept;
+
+ private:
+  const Duration interval_;
+  std::vector<Endpoint> addresses_;
+  std::optional<Address::Family> lacked_;  // by all answers since `since_`
+  TimePoint since_;
+};
+
 }  // namespace piccolo::detail

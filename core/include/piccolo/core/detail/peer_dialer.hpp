@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 
+#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/peer_table.hpp"
 #include "piccolo/core/detail/self.hpp"
 #include "piccolo/core/discovery_config.hpp"
@@ -15,9 +16,14 @@ namespace piccolo::detail {
 
 class PeerDialer {
  public:
-  PeerDialer(Env& env, HostPort host, const TimingConfig& timing, const Self& self,
-             PeerTable& table) noexcept
-      : env_(env), host_(std::move(host)), timing_(timing), self_(self), table_(table) {}
+  PeerDialer(Env& env, HostPort host, const TimingConfig& timing, Duration lookup_interval,
+             const Self& self, PeerTable& table)
+      : env_(env),
+        host_(std::move(host)),
+        timing_(timing),
+        families_(lookup_interval),
+        self_(self),
+        table_(table) {}
   virtual ~PeerDialer() = default;
   PeerDialer(const PeerDialer&) = delete;
   PeerDialer& operator=(const PeerDialer&) = delete;
@@ -38,12 +44,17 @@ class PeerDialer {
   // The host is left out as this node, but it has an address of another machine too.
   virtual void hides_other_node(const Endpoint& /*other*/) {}
 
-  // Replaces its claim. Returns false if another name has one of the addresses.
-  bool claim(std::span<const Endpoint> addresses);
+  // Updates the claim from a new answer, while the host is connected at `remote`. Returns false if
+  // the answer shows that another entry has reached the same peer through the other family.
+  bool renew_claim(const std::vector<Endpoint>& answer, const Endpoint& remote);
+  // Lets other entries connect once they have waited long enough for a complete answer.
+  void drop_expired_doubt() noexcept;
 
   Env& env_;
   const HostPort host_;
+  const bool is_address_ = Address::parse(host_.host).has_value();
   const TimingConfig& timing_;
+  FamilyWatch families_;       // only used if the host is a name
   bool has_met_self_ = false;  // set if the current attempt turns out to have reached this node
   bool keeps_claim_ = false;   // between attempts, so that a peer does not change its name
 
@@ -53,15 +64,20 @@ class PeerDialer {
     connected,  // a stream was established and has ended
     is_self,    // the host is this node
     claimed,    // another task of this node is connected to this peer
+    in_doubt,   // another task may be, but a partial DNS answer does not show it
   };
 
   Task<Attempt> try_host();
   Task<Result<void>> connect_and_use(Endpoint target);
   bool any_is_self(std::span<const Endpoint> targets);
+  // Replaces the claim. If that is not possible, it claims nothing and returns the reason.
+  std::optional<Attempt> claim(const std::vector<Endpoint>& addresses);
+  void release() noexcept;
 
   const Self& self_;
   PeerTable& table_;
   std::optional<PeerTable::Claim> claim_;
+  std::optional<PeerTable::Claim> doubt_;  // on the addresses that the answer may have left out
   bool was_self_ = false;
 };
 

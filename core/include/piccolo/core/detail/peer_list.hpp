@@ -10,6 +10,7 @@
 
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/detail/peer_table.hpp"
 #include "piccolo/core/discovery_config.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
@@ -24,7 +25,7 @@ class PeerList {
 
   // The arguments must outlive it. A host that is listed twice gets two tasks.
   PeerList(Env& env, std::span<const HostPort> hosts, std::span<const HostPort> groups,
-           const TimingConfig& timing, Duration lookup_interval);
+           const TimingConfig& timing, Duration lookup_interval, PeerTable& table);
   PeerList(const PeerList&) = delete;
   PeerList& operator=(const PeerList&) = delete;
 
@@ -62,16 +63,19 @@ class PeerList {
   void end_if_unwanted(Entries::iterator entry) noexcept;
   Task<void> keep_entry(Entries::iterator place);
   void replace_members(const HostPort& group, std::set<HostPort>& members, std::set<HostPort> next);
+  Task<Result<void>> end_members(const HostPort& group, std::set<HostPort>& members);
   Task<void> follow_group(const HostPort& group, Address::Family preferred);
 
   Env& env_;
   const std::span<const HostPort> groups_;
   const TimingConfig& timing_;
   const Duration lookup_interval_;
+  PeerTable& table_;
   Keep keep_;
   Entries entries_;
   std::vector<Entries::iterator> unstarted_;
   Changes added_;
+  Changes ended_;  // the task of an entry has ended
 };
 
 }  // namespace piccolo::detail

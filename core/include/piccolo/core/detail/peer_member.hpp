@@ -18,7 +18,8 @@ bool is_entry_of(std::string_view identity, const HostPort& entry);
 class PeerMember : public PeerDialer {
  public:
   PeerMember(BasicPeerSet& set, const HostPort& host, const std::string& name)
-      : PeerDialer(set.env_, host, set.options_.timing, set.self_, set.table_),
+      : PeerDialer(set.env_, host, set.options_.timing, set.options_.lookup_interval, set.self_,
+                   set.table_),
         set_(set),
         name_(name) {}
   ~PeerMember() override {
