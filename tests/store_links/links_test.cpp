@@ -151,6 +151,30 @@ TEST_CASE("links: each server learns who is at each address") {
   CHECK(n1.changes == std::vector<std::string>{"n1:7000 up", "n2:7000 up"});
 }
 
+TEST_CASE("links: a connection outlasts DNS answers that lack its address family, for a minute") {
+  const auto changes_with = [](NameTrouble::What what, Duration time) {
+    Server n1(11);
+    Server n2(12);
+    n1.hosts = {{"n2", members_port}};
+    World world(1, WorldOptions());
+    for (Server* const server : {&n1, &n2}) {
+      const char* const name = server == &n1 ? "n1" : "n2";
+      world.start(world.add_process(world.add_host(name), name,
+                                    [server](Env& env) { return serve(env, server); }));
+    }
+    CHECK(world.run_until(TimePoint(seconds(5))));
+    n1.members.clear();  // so that it goes on recording changes
+    world.inject(NameTrouble{1, what}).heal_at(world.now() + time);
+    CHECK(world.run_until(TimePoint(seconds(90))));
+    return n1.changes;
+  };
+  using Changes = std::vector<std::string>;
+  CHECK(changes_with(NameTrouble::What::no_ipv4, seconds(50)) == Changes{"n2:7000 up"});
+  CHECK(changes_with(NameTrouble::What::no_ipv6, seconds(80)) == Changes{"n2:7000 up"});
+  CHECK(changes_with(NameTrouble::What::no_ipv4, seconds(80)) ==
+        Changes{"n2:7000 up", "n2:7000 down", "n2:7000 up"});
+}
+
 TEST_CASE("links: a server tells others what has changed") {
   Server n1(11);
   Server n2(12);

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "links/links_impl.hpp"
+#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/in_words.hpp"
@@ -142,14 +143,21 @@ Task<std::string> Links::Impl::converse(Member& member, Stream stream) {
 }
 
 // Fails when the name of the member leads to another server. For a while, it could have led here.
+// An answer that lacks the address family of `remote` is probably partial, and only counts once it
+// has lasted.
 Task<Result<void>> Links::Impl::watch_name(const HostPort& address, Endpoint remote) {
+  using piccolo::detail::NameWatch;
+  NameWatch watch(options_.timing.idle_timeout);
   for (;;) {
     const auto slept = co_await env_.clock.sleep_for(options_.timing.idle_timeout);
     if (!slept) co_return slept;
     const auto targets = co_await with_timeout(env_.clock, options_.timing.connect_timeout,
                                                env_.network.resolve(address.host, address.port));
     const auto is_remote = [remote](const Endpoint& each) { return each.canonical() == remote; };
-    const bool has_moved = targets && std::ranges::none_of(*targets, is_remote);
+    const NameWatch::Verdict verdict =
+        watch.judge(targets, remote.address.family(), true, env_.clock.now());
+    const bool has_moved =
+        verdict == NameWatch::Verdict::current && std::ranges::none_of(*targets, is_remote);
     if (has_moved) co_return failure(std::errc::address_not_available);
   }
 }
