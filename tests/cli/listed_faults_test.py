@@ -20,9 +20,29 @@ def listed(lines):
 class Listed(CliTest):
     def test_only_the_listed_faults_occur_and_at_their_times(self):
         story = self.succeed("sim", "--seed", "1", *SMALL, *listed(FAULTS))
-        told = re.findall(r"(?m)^ +([\d.]+)  \* +fault: (?!ended)(.*)$", story)
+        told = re.findall(r"(?m)^ +([\d.]+)  \* +fault: (?!ended)(.*?)(?: \(between .*\))?$", story)
         self.assertEqual([f"{float(at):g}s {what}" for at, what in told], FAULTS)
         self.assertRegex(story, r"(?m)^ +4.000000  \* +fault: ended: partition n1 <-> n2 for 3s$")
+
+    def test_a_hang_up_names_the_connection_that_it_ends(self):
+        faults = ["0s hang up (FIN) on any stream #1", "3s hang up (RST) on any stream #8775671233001497315",
+                  "4s hang up (RST) before a message n1 -> n2 within 10s"]
+        with tempfile.TemporaryDirectory() as folder:
+            export = os.path.join(folder, "run.jsonl")
+            log = self.succeed("replay", "1", "--nodes", "2", "--duration", "20s", *listed(faults), "--trace", export)
+            with open(export, encoding="utf-8") as file:
+                exported = [each for each in map(json.loads, file) if each["type"] == "fault"]
+        self.assertIn("fault: hang up (FIN) on any stream #1 (no such stream was open)\n", log)
+        ends = r"(between (n\d) at (\S+) and (n\d) at ([^\s)]+))"
+        at_once = re.search(rf"fault: hang up \(RST\) on any stream #8775671233001497315 \({ends}\)\n", log)
+        later = re.search(rf"the hang-up ends the stream {ends}\n", log)
+        for found in (at_once, later):
+            self.assertTrue(found, log)
+            _, client, client_end, server, server_end = found.groups()
+            self.assertRegex(log, rf"{client} +connected to {re.escape(server_end)}\n")
+            self.assertRegex(log[found.end():], rf"{server} +stream with {re.escape(client_end)} failed: connection_reset")
+        self.assertEqual([each["text"] for each in exported], [each.split(" ", 1)[1] for each in faults])
+        self.assertEqual([each["remark"] for each in exported], ["no such stream was open", at_once[1], later[1]])
 
     def test_a_file_with_the_same_faults_gives_the_same_run(self):
         story = self.succeed("replay", "1", *SMALL, *listed(FAULTS))

@@ -43,6 +43,11 @@ void WatchedFault::add(Effect effect) {
   if (effects.empty() || (keeps_all_effects && effects.back() != effect)) effects.push_back(effect);
 }
 
+std::string with_remark(std::string line, std::string_view remark) {
+  if (!remark.empty()) line.append(" (").append(remark).append(")");
+  return line;
+}
+
 FaultEffects& FaultEffects::of(const World& world) noexcept { return world.impl_->effects; }
 
 void FaultEffects::watch(WatchedFault fault) {

@@ -1,5 +1,7 @@
 // A stream is reset, or ends although its peer did not close it.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "piccolo/net_sim/detail/message_cut.hpp"
@@ -24,38 +26,61 @@ void hang_up_both(Connection& connection, HangUp how, detail::WatchedFault* watc
   connection.server.hang_up(how);
 }
 
-// `pick` selects one of `ends`.
-void hang_up_one(const std::vector<TcpEnd*>& ends, HangUp how, std::uint64_t pick) {
-  if (ends.empty()) return;
-  Connection& connection = ends[scale_to(mix64(pick), ends.size())]->connection();
-  hang_up_both(connection, how, beginning_hup(connection.world).get());
-}
-
 bool is_open(const TcpEnd& end) noexcept {
   return end.state() == TcpEnd::State::established && end.held();
 }
 
-}  // namespace
-
-void Hup::apply(WorldImpl& world) const {
-  world.host(b);  // must exist
-  std::vector<TcpEnd*> candidates;
-  for (TcpEnd* const end : world.host(a).ends) {
-    const bool is_between = world.host_of(end->remote_endpoint().address, a) == b;
-    if (is_open(*end) && is_between) candidates.push_back(end);
-  }
-  hang_up_one(candidates, how, pick);
+// The connection of the end that `pick` selects; null if there are no ends.
+Connection* picked_connection(const std::vector<TcpEnd*>& ends, std::uint64_t pick) {
+  return ends.empty() ? nullptr : &ends[scale_to(mix64(pick), ends.size())]->connection();
 }
 
-void HupAny::apply(WorldImpl& world) const {
+Connection* victim_of(const Hup& fault, WorldImpl& world) {
+  world.host(fault.b);  // must exist
+  std::vector<TcpEnd*> candidates;
+  for (TcpEnd* const end : world.host(fault.a).ends) {
+    const bool is_between = world.host_of(end->remote_endpoint().address, fault.a) == fault.b;
+    if (is_open(*end) && is_between) candidates.push_back(end);
+  }
+  return picked_connection(candidates, fault.pick);
+}
+
+Connection* victim_of(const HupAny& fault, const WorldImpl& world) {
   std::vector<TcpEnd*> candidates;
   for (const Host& host : world.hosts) {
     for (TcpEnd* const end : host.ends) {
       if (is_open(*end)) candidates.push_back(end);
     }
   }
-  hang_up_one(candidates, how, pick);
+  return picked_connection(candidates, fault.pick);
 }
+
+void hang_up_victim(Connection* victim, HangUp how) {
+  if (victim != nullptr) hang_up_both(*victim, how, beginning_hup(victim->world).get());
+}
+
+// The client comes first.
+std::string remark_on_victim(const Connection* victim) {
+  if (victim == nullptr) return "no such stream was open";
+  const TcpEnd& client = victim->client;
+  return fmt::format("between {} at {} and {} at {}", client.owner_name(),
+                     client.local_endpoint().canonical(), victim->server.owner_name(),
+                     client.remote_endpoint().canonical());
+}
+
+}  // namespace
+
+std::string detail::FaultEffects::remark_on(const World& world, const Hup& fault) {
+  return remark_on_victim(victim_of(fault, *world.impl_));
+}
+
+std::string detail::FaultEffects::remark_on(const World& world, const HupAny& fault) {
+  return remark_on_victim(victim_of(fault, *world.impl_));
+}
+
+void Hup::apply(WorldImpl& world) const { hang_up_victim(victim_of(*this, world), how); }
+
+void HupAny::apply(WorldImpl& world) const { hang_up_victim(victim_of(*this, world), how); }
 
 InjectedFault Hup::InsideMessage::apply(WorldImpl& world) const {
   world.host(from);  // must exist
@@ -77,6 +102,10 @@ bool TcpEnd::cuts_message(const Segment& segment) noexcept {
     incoming_.take(segment.sequence,
                    static_cast<std::uint32_t>(1 + cut.pick % (segment.length - 1)));
     readiness_changed(Cause::input);
+  }
+  if (watched != nullptr) {
+    watched->remark = remark_on_victim(&connection_);
+    if (watched->on_hang_up) watched->on_hang_up(watched->remark);
   }
   hang_up_both(connection_, cut.how, watched.get());
   return true;

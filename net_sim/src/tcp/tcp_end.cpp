@@ -51,6 +51,10 @@ bool TcpEnd::finished() const noexcept {
   return gone && !held_ && listener_ == nullptr && connecting_ == nullptr;
 }
 
+const std::string& TcpEnd::owner_name() const noexcept {
+  return holder_ != nullptr ? holder_->process.name : host_->name;
+}
+
 StreamEnd TcpEnd::describe() const noexcept {
   StreamEnd end;
   end.connection = connection_.id;

@@ -121,6 +121,8 @@ class TcpEnd final : public StreamBackend {
   Role role() const noexcept { return role_; }
   Connection& connection() const noexcept { return connection_; }
   StreamEnd describe() const noexcept;
+  // The name of the process that holds this end, or else that of its host. It must have a host.
+  const std::string& owner_name() const noexcept;
   std::string tell() const;  // its state as text
   // For taps: the largest segment that its host accepts; 0 if this end has no host yet.
   std::uint32_t segment_bytes_offered() const noexcept;

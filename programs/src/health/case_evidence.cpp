@@ -159,7 +159,7 @@ RunFacts::CaseEvidence evidence_of_case(const World& world, const HealthFacts& f
     const CaseRequest& each = requests[at];
     omitted -= each.is_inside ? 1 : 0;
     if (each.fault != nullptr && shown.insert(each.fault).second) {
-      evidence.requests.lines.push_back({each.fault->from, "fault: " + each.fault->line});
+      evidence.requests.lines.push_back({each.fault->from, "fault: " + each.fault->shown()});
       evidence.blamed |= families_of(each.fault->kind);
     }
     evidence.requests.lines.push_back(

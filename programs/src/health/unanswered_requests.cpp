@@ -103,7 +103,7 @@ piccolo::detail::RunFacts::Timeout unanswered_requests(
     if (section.lines.size() == shown_max) break;
     section.lines.push_back({at, line.text});
     if (line.fault == nullptr) continue;
-    section.lines.back().text += fmt::format("; hit by `{}` at {} s", line.fault->line,
+    section.lines.back().text += fmt::format("; hit by `{}` at {} s", line.fault->shown(),
                                              format_seconds(line.fault->from.time_since_epoch()));
     blamed |= families_of(line.fault->kind);
   }

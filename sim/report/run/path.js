@@ -52,7 +52,9 @@ function pathParts(step) {
 }
 
 function itemOfStep(step) {
-  const fault = step.kind === 'fault' ? data.faults.findIndex(each => each.from === step.at && each.text === step.text) : -1;
+  // The text of a hang-up continues with the connection that it has ended.
+  const isSame = each => each.from === step.at && (each.text === step.text || each.text.startsWith(`${step.text} (`));
+  const fault = step.kind === 'fault' ? data.faults.findIndex(isSame) : -1;
   if (fault >= 0) return { type: 'fault', index: fault };
   const line = lowerBound(lines.event, step.event);
   return line < lines.count ? { type: 'line', index: line } : null;

@@ -184,6 +184,9 @@ inline bool is_orderly_move(const Fault& fault) noexcept {
   return fault.kind == FaultKind::new_address && fault.form == MoveForm::orderly;
 }
 
+// The `WatchedFault::remark` of a hang-up that is about to begin.
+std::string remark_on_hang_up(const Fault& fault, const World& world);
+
 // ---- random choices that several kinds share ----
 
 inline std::uint32_t draw_host(const FaultScene& scene, Draws& draws) {

@@ -94,7 +94,8 @@ std::string FaultHistory::describe_outside_volumes(std::vector<std::string> file
 void FaultHistory::add_lines(const Begun& fault, const Focus& focus, const FaultScene& scene,
                              std::vector<TimedLine>& to) {
   const std::string line = describe(fault.fault, scene);
-  to.push_back({fault.at, "fault: " + line});
+  const std::string remark = fault.remarked ? printable(fault.remarked->remark, 300) : "";
+  to.push_back({fault.at, piccolo::detail::with_remark("fault: " + line, remark)});
   for (const piccolo::detail::RunMarks::Loss& each : focus.destroyed) {
     if (each.fault_from == fault.at && each.fault_line == line)
       to.push_back({fault.at, "  " + each.text});

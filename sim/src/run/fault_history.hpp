@@ -20,12 +20,13 @@ class FaultHistory {
   using Watched = std::shared_ptr<const piccolo::detail::WatchedFault>;
 
   void began(const Fault& fault, const Watched& watched, TimePoint until) {
-    faults_.push_back({fault, watched, watched->from, until});
+    faults_.push_back({fault, watched, watched, watched->from, until});
   }
   // For a fault whose effects nobody watches, because that would slow down the seeds of C++ worlds.
-  // It counts as having acted when it began.
-  void began_unwatched(const Fault& fault, TimePoint now, TimePoint until) {
-    faults_.emplace_back(fault, nullptr, now, until);
+  // It counts as having acted when it began. `remarked` only supplies the remark, and may be null.
+  void began_unwatched(const Fault& fault, TimePoint now, TimePoint until,
+                       const Watched& remarked) {
+    faults_.emplace_back(fault, nullptr, remarked, now, until);
   }
   // A power loss has undone a write, or a file outside the volumes is gone; see
   // `Observer::disk_lost`.
@@ -56,7 +57,8 @@ class FaultHistory {
  private:
   struct Begun {
     Fault fault;
-    Watched watched;  // may be null
+    Watched watched;   // may be null
+    Watched remarked;  // has the remark for its line; may be null
     TimePoint at;
     TimePoint until;
     std::string first_loss = {};

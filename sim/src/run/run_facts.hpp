@@ -25,6 +25,9 @@ struct BegunFault {
   bool is_of_all_links = false;                           // a slow or lossy network
   std::shared_ptr<const WatchedFault> watched = nullptr;  // null if it is no fault of the plan
   std::optional<ProcessId> process = {};                  // if it names one
+
+  // The line for people, which also names the connection that a hang-up has ended.
+  std::string shown() const { return watched ? with_remark(line, watched->remark) : line; }
 };
 
 struct RunFacts {

@@ -91,6 +91,12 @@ void Simulation::Impl::watch(const Fault& fault, TimePoint until) {
   }
   watched.is_of_syncs = fault.kind == disk_error && fault.form == DiskErrorForm::syncs;
   watched.keeps_all_effects = is_logging();
+  if (fault.kind == hup) {
+    watched.remark = remark_on_hang_up(fault, *the_world);
+    watched.on_hang_up = [this](std::string_view remark) {
+      if (is_logging()) note(fmt::format("the hang-up ends the stream {}", remark));
+    };
+  }
   piccolo::detail::FaultEffects::of(*the_world).watch(std::move(watched));
 }
 
@@ -166,11 +172,14 @@ void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
     families |= family_of(fault.kind, fault.form);
   }
   const bool has_programs = policy.runs_programs() || output.has_programs();
-  if (has_programs || is_logging()) watch(fault, until);
+  const bool is_hang_up = fault.kind == FaultKind::hup;
+  if (has_programs || is_logging() || is_hang_up) watch(fault, until);
   if (has_programs) {
     record(fault, until);
   } else {
-    begun_faults_.began_unwatched(fault, the_world->now(), until);
+    const auto& effects = piccolo::detail::FaultEffects::of(*the_world);
+    begun_faults_.began_unwatched(fault, the_world->now(), until,
+                                  is_hang_up ? effects.latest(fault.kind) : nullptr);
   }
   note_clock_fault(fault, false);
   if (fault.kind == FaultKind::pause)

@@ -19,6 +19,8 @@ std::vector<HostId> hosts_of(const Fault& fault, const FaultScene& scene) {
 
 }  // namespace
 
+std::string RecordedFault::shown() const { return piccolo::detail::with_remark(text, remark); }
+
 void Recorder::follow(World& world) {
   LogObserver::follow(world);
   recording_.wall_start = world.wall_start();
@@ -41,6 +43,16 @@ void Recorder::fault_began(const Fault& fault, const FaultScene& scene, TimePoin
   LogObserver::fault_began(fault, scene, until);
   recording_.faults.push_back(
       {fault.kind, world().now(), until, describe(fault, scene), hosts_of(fault, scene)});
+  if (fault.kind != FaultKind::hup) return;
+  waiting_.emplace_back(recording_.faults.size() - 1,
+                        piccolo::detail::FaultEffects::of(world()).latest(fault.kind));
+  copy_remarks();
+}
+
+// A hang-up that waits for a message only gets its remark when that arrives.
+void Recorder::copy_remarks() {
+  for (const auto& [index, watched] : waiting_) recording_.faults[index].remark = watched->remark;
+  std::erase_if(waiting_, [](const auto& each) { return !each.second->remark.empty(); });
 }
 
 void Recorder::line(LogLine line) {
@@ -54,6 +66,7 @@ void Recorder::line(LogLine line) {
 
 void Recorder::recorded(std::uint64_t number, const TraceEvent& event) noexcept {
   last_event_ = number;
+  if (event.kind == EventKind::fault) copy_remarks();
   if (recording_.events.size() >= limits_.events) {
     recording_.truncated = true;
     return;

@@ -3,9 +3,12 @@
 // Records a run while it runs.
 
 #include <cstdint>
+#include <memory>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/sim/detail/log_observer.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 
@@ -40,6 +43,7 @@ class Recorder final : public LogObserver, public TraceSink, public PacketTap {
   };
 
   void line(LogLine line) override;
+  void copy_remarks();
   void begin(const PacketView& packet);
   void end(const PacketView& packet);
   bool sent_before(const PacketView& packet);
@@ -50,6 +54,9 @@ class Recorder final : public LogObserver, public TraceSink, public PacketTap {
   std::size_t text_bytes_ = 0;                                // of all lines and messages
   std::unordered_map<std::uint64_t, std::size_t> in_flight_;  // index of each packet, by its id
   std::unordered_map<std::uint64_t, Sent> sent_;              // by direction
+  // The hang-ups that have no remark yet, with their indices in the recording.
+  std::vector<std::pair<std::size_t, std::shared_ptr<const piccolo::detail::WatchedFault>>>
+      waiting_;
 };
 
 }  // namespace piccolo::sim

@@ -3,6 +3,7 @@
 // Inside a message, it is the stream of the next one, and `pick` chooses the byte.
 
 #include "faults/rules.hpp"
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/net_sim/detail/message_cut.hpp"
 
 namespace piccolo {
@@ -20,8 +21,12 @@ void draw_hup(Fault& fault, const FaultScene& scene, Draws& draws) {
   draw_ends(fault, scene, draws);
 }
 
+HangUp hang_up_of(const Fault& fault) {
+  return has_value(fault, "(RST)") ? HangUp::reset : HangUp::end_of_stream;
+}
+
 Injected inject_hup(World& world, const Fault& fault) {
-  const HangUp how = has_value(fault, "(RST)") ? HangUp::reset : HangUp::end_of_stream;
+  const HangUp how = hang_up_of(fault);
   const auto& ends = fault.subjects;
   if (fault.form >= HupForm::reset_before)
     return {world.inject(Hup::InsideMessage{ends[0], ends[1], how, detail::cut_before_message})};
@@ -36,6 +41,15 @@ Injected inject_hup(World& world, const Fault& fault) {
 }
 
 }  // namespace
+
+std::string remark_on_hang_up(const Fault& fault, const World& world) {
+  using detail::FaultEffects;
+  if (fault.form >= HupForm::reset_inside) return {};
+  const HangUp how = hang_up_of(fault);
+  const auto& ends = fault.subjects;
+  return ends.empty() ? FaultEffects::remark_on(world, HupAny{how, fault.pick})
+                      : FaultEffects::remark_on(world, Hup{ends[0], ends[1], how, fault.pick});
+}
 
 const FaultRules hup_rules{
     .kind = FaultKind::hup,

@@ -138,6 +138,7 @@ class Reader {
     fault.from = fields.time("from_ns");
     fault.until = fields.time("until_ns");
     fault.text = fields.text("text");
+    if (fields.has("remark")) fault.remark = fields.text("remark");
     const Json& hosts = fields.at("hosts");
     if (!hosts.is_array()) throw FormatError("`hosts` is not a list");
     for (const Json& host : hosts) fault.hosts.push_back(host_in(host));

@@ -55,12 +55,14 @@ Json process_line(ProcessId id, const RecordedProcess& process) {
 }
 
 Json fault_line(const RecordedFault& fault) {
-  return {{"type", "fault"},
-          {"kind", fault_kind_name(fault.kind)},
-          {"from_ns", count(fault.from)},
-          {"until_ns", count(fault.until)},
-          {"hosts", fault.hosts},
-          {"text", fault.text}};
+  Json line{{"type", "fault"},
+            {"kind", fault_kind_name(fault.kind)},
+            {"from_ns", count(fault.from)},
+            {"until_ns", count(fault.until)},
+            {"hosts", fault.hosts},
+            {"text", fault.text}};
+  if (!fault.remark.empty()) line["remark"] = fault.remark;
+  return line;
 }
 
 Json event_line(std::uint64_t number, const TraceEvent& event) {

@@ -113,7 +113,7 @@ class Diagram {
       add({view.at, packet.sent_event, {view.from, view.to}, std::move(text), true, lost});
     }
     for (const RecordedFault& fault : recording_.faults) {
-      add_fault(fault, fault.from, fault.text);
+      add_fault(fault, fault.from, fault.shown());
       if (fault.until > fault.from) add_fault(fault, fault.until, "ended: " + fault.text);
     }
     std::ranges::sort(items_, &earlier);

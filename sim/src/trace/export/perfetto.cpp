@@ -92,8 +92,8 @@ class Writer {
                   {"tid", 0},
                   {"ts", micros(at)}};
     };
-    event(fault.text, "b", place(fault.from));
-    event(fault.text, "e", place(fault.until));
+    event(fault.shown(), "b", place(fault.from));
+    event(fault.shown(), "e", place(fault.until));
   }
 
   void lines() {

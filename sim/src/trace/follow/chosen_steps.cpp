@@ -129,6 +129,7 @@ std::deque<LoggedStep> fault_steps(StepLog& log, bool is_shrunk) {
     step.text = fault.text;
     step.rank = hit.rank;
     step.remark = hit.remark;
+    step.add_remark(one_line(fault.watched->remark));
     step.add_remark(disk_remark(fault, hit));
   }
   return steps;

@@ -181,9 +181,7 @@ void add_fault_hits(StepLog& log) {
   for (const RunFault& fault : log.faults.all()) {
     for (const RunFault::Ending& ending : fault.endings) add_hit_of_ending(log, fault, ending);
     const auto carrier = std::ranges::find(log.steps, fault.connection, &LoggedStep::connection);
-    if (fault.connection == 0 || carrier == log.steps.end()) continue;
-    log.hit(fault, StepRank::unrelated).remark =
-        fmt::format("between {} and {}", carrier->from, carrier->to);
+    if (fault.connection != 0 && carrier != log.steps.end()) log.hit(fault, StepRank::unrelated);
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
 #include "trace/traffic/decoder.hpp"
 
@@ -60,7 +61,9 @@ void LogObserver::note(std::string_view text) {
 }
 
 void LogObserver::fault_began(const Fault& fault, const FaultScene& scene, TimePoint /*until*/) {
-  add(LineKind::fault, std::nullopt, describe(fault, scene));
+  const auto watched = piccolo::detail::FaultEffects::of(*world_).latest(fault.kind);
+  add(LineKind::fault, std::nullopt,
+      piccolo::detail::with_remark(describe(fault, scene), watched ? watched->remark : ""));
 }
 
 void LogObserver::fault_ended(const Fault& fault, const FaultScene& scene) {

@@ -188,7 +188,7 @@ Json json_of_faults(const Recording& recording) {
     faults.push_back({{"kind", fault_kind_name(fault.kind)},
                       {"from", nanoseconds(fault.from)},
                       {"until", nanoseconds(fault.until)},
-                      {"text", fault.text},
+                      {"text", fault.shown()},
                       {"hosts", fault.hosts}});
     for (const piccolo::detail::RunMarks::Loss& each : recording.result.marks.losses) {
       if (each.fault_from == fault.from && each.fault_line == fault.text)

@@ -4,7 +4,10 @@
 // each kind.
 
 #include <array>
+#include <functional>
 #include <memory>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "piccolo/core/time.hpp"
@@ -13,7 +16,9 @@
 
 namespace piccolo {
 class World;
-}
+struct Hup;
+struct HupAny;
+}  // namespace piccolo
 
 namespace piccolo::detail {
 
@@ -43,11 +48,19 @@ struct WatchedFault {
 
   std::vector<Effect> effects = {};
   ConnectionId hung_up = 0;
+  // What a hang-up has hit, for people: "between n1 at 10.0.0.1:40000 and n2 at 10.0.0.2:80". It is
+  // empty for other faults, and while a hang-up waits for its message.
+  std::string remark = {};
+  // Called when a hang-up that has waited for a message ends its connection. Can be null.
+  std::function<void(std::string_view remark)> on_hang_up = nullptr;
 
   bool has_acted() const noexcept { return !effects.empty(); }
   bool covers(const EffectSite& site) const noexcept;
   void add(Effect effect);
 };
+
+// Appends the remark in parentheses, unless it is empty.
+std::string with_remark(std::string line, std::string_view remark);
 
 class FaultEffects {
  public:
@@ -62,6 +75,10 @@ class FaultEffects {
   }
   // The effect belongs to the faults that are active at its site, or else to the last one that was.
   [[gnu::noinline]] void add(FaultKind kind, const EffectSite& site, TimePoint now);
+
+  // The `remark` of a hang-up, if it were injected now.
+  static std::string remark_on(const World& world, const Hup& fault);
+  static std::string remark_on(const World& world, const HupAny& fault);
 
   // Takes this offset from the wall clock of the host. That does not count as a fault.
   static void correct_clock(World& world, HostId host, Duration error);

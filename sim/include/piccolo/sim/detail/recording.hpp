@@ -54,6 +54,10 @@ struct RecordedFault {
   TimePoint until;            // equal to `from` for faults without a duration
   std::string text;           // "isolate n2 for 3s"
   std::vector<HostId> hosts;  // that it affects
+  std::string remark = {};    // names the connection that a hang-up has ended
+
+  // The text and the remark, for people.
+  std::string shown() const;
 };
 
 // The task that an event made ready, and its process.
