@@ -90,10 +90,10 @@ std::optional<PeerDialer::Attempt> PeerDialer::claim(const std::vector<Endpoint>
   release();
   PeerTable::Claim known = table_.claim(addresses);
   if (!known) return Attempt::claimed;
-  if (table_.may_be_duplicate(known)) return Attempt::in_doubt;
+  if (known.is_in_doubt()) return Attempt::in_doubt;
   const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
   if (missing && !has_family(addresses, *missing)) {
-    PeerTable::Claim unknown = table_.claim_unknown(*missing, host_.port);
+    FamilyClaims::Claim unknown = table_.families().claim_unknown(*missing, host_.port);
     if (!unknown) return Attempt::in_doubt;
     doubt_.emplace(std::move(unknown));
   }

@@ -30,12 +30,12 @@ Address::Family family_of(const std::set<HostPort>& members) {
 }  // namespace
 
 PeerList::PeerList(Env& env, std::span<const HostPort> hosts, std::span<const HostPort> groups,
-                   const TimingConfig& timing, Duration lookup_interval, PeerTable& table)
+                   const TimingConfig& timing, Duration lookup_interval, FamilyClaims& claims)
     : env_(env),
       groups_(groups),
       timing_(timing),
       lookup_interval_(lookup_interval),
-      table_(table) {
+      claims_(claims) {
   unstarted_.reserve(hosts.size());
   for (const HostPort& host : hosts)
     unstarted_.push_back(entries_.emplace(host, Entry{.is_listed = true}));
@@ -138,7 +138,7 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
   FamilyWatch families(lookup_interval_);
   // Held while the members have the other family only because the answer may be partial. Other
   // entries could reach the same machines through the preferred family.
-  std::optional<PeerTable::Claim> doubt;
+  std::optional<FamilyClaims::Claim> doubt;
   RareLine failures(LogLevel::warn);
   const auto is_connected = [this](const HostPort& each) {
     return connected == nullptr || connected->contains(each);
@@ -160,7 +160,7 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
         const Result<void> ended = co_await end_members(group, members);
         if (!ended) co_return;
       }
-      is_accepted = !is_in_doubt || doubt.emplace(table_.claim_unknown(preferred, group.port));
+      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group.port));
       if (is_accepted) replace_members(group, members, std::move(next));
     }
     if (verdict == NameWatch::Verdict::gone && !members.empty()) {

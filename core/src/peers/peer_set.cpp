@@ -122,7 +122,7 @@ BasicPeerSet::BasicPeerSet(Env& env, PeerOptions options)
     : env_(env),
       options_(checked_peer_options(std::move(options))),
       list_(env, options_.discovery.hosts, options_.groups, options_.timing,
-            options_.lookup_interval, table_) {
+            options_.lookup_interval, table_.families()) {
   list_.connected = &connected_;
 }
 

@@ -32,7 +32,7 @@ Task<Result<void>> run_node_with(Env& env, NodeConfig config, NodeParts parts,
   node.self.listening_on(got);
   if (bound) bound(got);
   detail::PeerList peers(env, node.config.discovery.hosts, node.config.groups, node.config.timing,
-                         node.config.lookup_interval, node.peers);
+                         node.config.lookup_interval, node.peers.families());
   Scope halves(env.executor);
   halves.spawn(accept_all(env, std::move(*listener), node));
   halves.spawn(

@@ -77,7 +77,7 @@ class PeerDialer {
   const Self& self_;
   PeerTable& table_;
   std::optional<PeerTable::Claim> claim_;
-  std::optional<PeerTable::Claim> doubt_;  // on the addresses that the answer may have left out
+  std::optional<FamilyClaims::Claim> doubt_;  // on the addresses that the answer may have left out
   bool was_self_ = false;
 };
 

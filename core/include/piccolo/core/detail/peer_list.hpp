@@ -10,7 +10,7 @@
 
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
-#include "piccolo/core/detail/peer_table.hpp"
+#include "piccolo/core/detail/family_claims.hpp"
 #include "piccolo/core/discovery_config.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
@@ -25,7 +25,7 @@ class PeerList {
 
   // The arguments must outlive it. A host that is listed twice gets two tasks.
   PeerList(Env& env, std::span<const HostPort> hosts, std::span<const HostPort> groups,
-           const TimingConfig& timing, Duration lookup_interval, PeerTable& table);
+           const TimingConfig& timing, Duration lookup_interval, FamilyClaims& claims);
   PeerList(const PeerList&) = delete;
   PeerList& operator=(const PeerList&) = delete;
 
@@ -70,7 +70,7 @@ class PeerList {
   const std::span<const HostPort> groups_;
   const TimingConfig& timing_;
   const Duration lookup_interval_;
-  PeerTable& table_;
+  FamilyClaims& claims_;
   Keep keep_;
   Entries entries_;
   std::vector<Entries::iterator> unstarted_;
