@@ -12,7 +12,8 @@ include(Catch)
 include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/support/os/include)
 
 configure_file(own_cache.cmake.in own_cache.cmake @ONLY)
-set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/own_cache.cmake)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/own_cache.cmake
+  ${CMAKE_CURRENT_SOURCE_DIR}/timed_tests.cmake)
 
 # The main function of all test programs.
 add_library(piccolo_test_main OBJECT main.cpp)
