@@ -30,5 +30,12 @@ add_executable(piccolo::piccolo ALIAS piccolo)
 if(NOT PROJECT_IS_TOP_LEVEL)
   set_target_properties(piccolo PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
+if(PROJECT_IS_TOP_LEVEL)
+  # What a build without the optional libraries has. It is quick to build, so `./dev run` uses it too.
+  piccolo_add_cli(piccolo_without_store liblua5.1-0-dev libzydis-dev)
+  set_target_properties(piccolo_without_store PROPERTIES EXCLUDE_FROM_ALL ON OUTPUT_NAME piccolo
+    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/without_store)
+  target_compile_options(piccolo_without_store PRIVATE -O0)
+endif()
 # clang-tidy reports exceptions that leave main() if it sees where they come from.
 set_source_files_properties(src/main.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

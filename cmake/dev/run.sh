@@ -122,10 +122,23 @@ run_redis() {
     printf '\nTo see that run: build/release/bin/piccolo-run replay build/demo/%s\n' "${repros[0]}"
 }
 
+announce() {
+    cat <<TEXT
+This shows Piccolo in four parts. It first compiles what they need, unless that is already built.
+
+  after about 3 minutes:  1. two real nodes    2. the same nodes in the simulator    3. a planted bug, and its replay
+  2 minutes later:        4. a write that an unchanged Redis loses
+
+These times are for two cores, and this machine has $(nproc). Installing missing packages takes additional time.
+TEXT
+}
+
 run() {
     local checkout=$PWD
-    PATH=$checkout/build/release/bin:$PATH
-    build_product piccolo forgetful
+    PATH=$checkout/build/release/cli/without_store:$checkout/build/release/bin:$PATH
+    announce
+    heading "Building the framework and its simulator"
+    build_product piccolo_without_store forgetful
     rm -rf build/demo
     mkdir build/demo
     cd build/demo || exit

@@ -9,10 +9,6 @@ if(NOT PICCOLO_SANITIZE)
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/link_lines_test.py ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR}
       ${CMAKE_CXX_COMPILER} EXIT_CODE 0 OUTPUT "\nOK")
 
-  # What a build without the optional libraries has in their place.
-  piccolo_add_cli(piccolo_without_store liblua5.1-0-dev libzydis-dev)
-  set_target_properties(piccolo_without_store PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
-  target_compile_options(piccolo_without_store PRIVATE -O0)
   # Adds the fallbacks of these components to a program. The linker then takes them instead of the libraries' own objects.
   function(add_fallbacks target)
     foreach(name IN LISTS ARGN)
@@ -29,6 +25,7 @@ if(NOT PICCOLO_SANITIZE)
   add_executable(world_with_fallbacks $<TARGET_OBJECTS:crashing_world>)
   target_link_libraries(world_with_fallbacks PRIVATE piccolo::sim)
   add_fallbacks(world_with_fallbacks os)
+  add_custom_target(build_without_store ALL DEPENDS piccolo_without_store)
   piccolo_command_test("install:a stack without elfutils" COMMAND world_with_fallbacks replay 3
     EXIT_CODE 1 OUTPUT "failed `crash`.*world_with_fallbacks[+]0x")
   if(TARGET piccolo-run)
