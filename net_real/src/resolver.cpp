@@ -1,12 +1,15 @@
 #include "resolver.hpp"
 
 #include <netdb.h>
+#include <strings.h>
 
 #include <algorithm>
 #include <exception>
+#include <fstream>
 #include <map>
 #include <mutex>
 #include <new>
+#include <sstream>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -36,9 +39,9 @@ std::error_code lookup_error(int code) noexcept {
 
 // Blocks. Returns each address once, with port 0, in the order of RFC 6724, which the C library
 // implements.
-Result<Endpoints> look_up(const std::string& host) {
+Result<Endpoints> ask_c_library(const std::string& host, int family) {
   addrinfo hints{};
-  hints.ai_family = AF_UNSPEC;
+  hints.ai_family = family;
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (const int code = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); code != 0) {
@@ -53,6 +56,35 @@ Result<Endpoints> look_up(const std::string& host) {
   }
   if (endpoints.empty()) return failure(Errc::host_not_found);
   return endpoints;
+}
+
+Result<Endpoints> only_family(Result<Endpoints> found, std::optional<Address::Family> family) {
+  if (!found || !family) return found;
+  std::erase_if(*found, [family](const Endpoint& each) {
+    return each.address.canonical().family() != family;
+  });
+  if (found->empty()) return failure(Errc::host_not_found);
+  return found;
+}
+
+bool is_in_hosts_file(const std::string& host) {
+  std::ifstream file("/etc/hosts");
+  for (std::string line; std::getline(file, line);) {
+    std::istringstream words(line.substr(0, line.find('#')));
+    std::string word;
+    words >> word;  // the address
+    while (words >> word) {
+      if (::strcasecmp(word.c_str(), host.c_str()) == 0) return true;
+    }
+  }
+  return false;
+}
+
+// A name in /etc/hosts has only the addresses that are listed there. Asked for a family that the
+// file lacks, the C library would go on to the name server, which need not even be reachable.
+Result<Endpoints> look_up(const std::string& host, std::optional<Address::Family> family) {
+  if (!family || is_in_hosts_file(host)) return only_family(ask_c_library(host, AF_UNSPEC), family);
+  return ask_c_library(host, family == Address::Family::v4 ? AF_INET : AF_INET6);
 }
 
 }  // namespace
@@ -85,7 +117,7 @@ struct Resolver::Request {
 struct Resolver::Shared {
   using Requests = std::vector<std::shared_ptr<Request>>;
   std::mutex mutex;
-  std::map<std::string, Requests> requests;  // by host; each host has a thread
+  std::map<Question, Requests> requests;  // each question has a thread
 };
 
 Resolver::Resolver() : shared_(std::make_shared<Shared>()) {}
@@ -97,19 +129,21 @@ void Resolver::close() noexcept {
 
 void Resolver::start(boost::asio::io_context& io, ResolveOperation& operation) {
   if (const auto address = Address::parse(operation.host())) {
-    return operation.finish(Endpoints{Endpoint(address->canonical(), operation.port())});
+    const Endpoints itself{Endpoint(address->canonical(), operation.port())};
+    return operation.finish(only_family(itself, operation.family()));
   }
+  const Question question(operation.host(), operation.family());
   const auto request = std::make_shared<Request>(io, operation);
   const std::lock_guard lock(shared_->mutex);
   auto& requests = shared_->requests;
-  const auto under_way = requests.find(operation.host());
+  const auto under_way = requests.find(question);
   if (under_way != requests.end()) {
     under_way->second.push_back(request);
   } else {
-    const auto added = requests.emplace(operation.host(), Shared::Requests{request}).first;
+    const auto added = requests.emplace(question, Shared::Requests{request}).first;
     const SignalsBlocked blocked;
     try {
-      std::thread([shared = shared_, host = operation.host()] { work(*shared, host); }).detach();
+      std::thread([shared = shared_, question] { work(*shared, question); }).detach();
     } catch (const std::exception&) {  // out of threads or memory
       requests.erase(added);
       return operation.finish(failure(Errc::resolve_again));
@@ -123,14 +157,14 @@ void Resolver::forget(ResolveOperation& operation) noexcept {
   if (request != nullptr) request->operation = nullptr;
 }
 
-void Resolver::work(Shared& shared, const std::string& host) noexcept {
+void Resolver::work(Shared& shared, const Question& question) noexcept {
   Result<Endpoints> found = failure(std::errc::not_enough_memory);
   try {
-    found = look_up(host);
+    found = look_up(question.first, question.second);
   } catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): `found` already has this error
   }
   const std::lock_guard lock(shared.mutex);
-  const auto requests = shared.requests.extract(host);
+  const auto requests = shared.requests.extract(question);
   if (requests.empty()) return;  // closed
   for (const auto& request : requests.mapped()) {
     try {

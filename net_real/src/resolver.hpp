@@ -6,7 +6,9 @@
 // without waiting for a name server.
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "boost_asio.hpp"
 #include "piccolo/core/network.hpp"
@@ -30,7 +32,8 @@ class Resolver {
  private:
   struct Request;
   struct Shared;
-  static void work(Shared& shared, const std::string& host) noexcept;
+  using Question = std::pair<std::string, std::optional<Address::Family>>;
+  static void work(Shared& shared, const Question& question) noexcept;
 
   std::shared_ptr<Shared> shared_;
 };

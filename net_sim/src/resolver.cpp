@@ -28,6 +28,16 @@ struct NameAnswer {
   Duration after{0};  // time from the question to the answer
 };
 
+// Keeps only the addresses of the family, if there is one. If none is left, the error is `lacking`.
+void keep_family(Result<std::vector<Endpoint>>& answer, std::optional<Address::Family> family,
+                 Errc lacking) {
+  if (!answer || !family) return;
+  std::erase_if(*answer, [family](const Endpoint& each) {
+    return each.address.canonical().family() != family;
+  });
+  if (answer->empty()) answer = failure(lacking);
+}
+
 // The name server is reachable if there is at least one other host that can be reached in both
 // directions. Returns one of the cut links if there is none, else null.
 Link* cut_off_by(WorldImpl& world, HostId host) {
@@ -71,13 +81,10 @@ std::optional<NameAnswer> with_trouble(NameAnswer answer, const NameTrouble& tro
   if (trouble.what == What::unknown) answer.endpoints = failure(Errc::host_not_found);
   if (trouble.what == What::late)
     answer.after = saturating_add(TimePoint(answer.after), trouble.late).time_since_epoch();
-  if (answer.endpoints && (trouble.what == What::no_ipv4 || trouble.what == What::no_ipv6)) {
-    std::erase_if(*answer.endpoints,
-                  [lacks_v4 = trouble.what == What::no_ipv4](const Endpoint& each) {
-                    return each.address.is_v4() == lacks_v4;
-                  });
-    if (answer.endpoints->empty()) answer.endpoints = failure(Errc::resolve_again);
-  }
+  if (trouble.what == What::no_ipv4)
+    keep_family(answer.endpoints, Address::Family::v6, Errc::resolve_again);
+  if (trouble.what == What::no_ipv6)
+    keep_family(answer.endpoints, Address::Family::v4, Errc::resolve_again);
   return answer;
 }
 
@@ -163,6 +170,8 @@ class Lookup final : public Timer {
     if (!answer_ && answer_.error() == Errc::host_not_found &&
         !world_.host_by_name.contains(name) && !world_.shared_names.contains(name))
       world_.observe([&](Observer& observer) { observer.name_unknown(holder_.process.id, name); });
+    // Every host has both families, so an answer only lacks one if that query has failed.
+    keep_family(answer_, operation_.family(), Errc::resolve_again);
     operation_.backend = nullptr;
     operation_.finish(std::move(answer_));
     delete this;
@@ -200,7 +209,9 @@ class Lookup final : public Timer {
 
 void SimNetwork::start_resolve(ResolveOperation& operation) {
   if (const auto literal = Address::parse(operation.host())) {
-    return operation.finish(std::vector<Endpoint>{Endpoint(*literal, operation.port())});
+    Result<std::vector<Endpoint>> itself = std::vector{Endpoint(*literal, operation.port())};
+    keep_family(itself, operation.family(), Errc::host_not_found);
+    return operation.finish(std::move(itself));
   }
   new Lookup(world_, holder_, operation);  // deleted when it is done or forgotten
 }

@@ -39,6 +39,19 @@ CONFORMANCE("an address resolves to itself") {
   run(backend, [](Env& env) { return resolves_literals(env); });
 }
 
+Task<void> resolves_one_family(Env& env) {
+  for (const char* const host : {"localhost", "127.0.0.1"}) {
+    const auto found = co_await env.network.resolve_family(host, 80, Address::Family::v4);
+    CHECK(found.value_or(std::vector<Endpoint>()) == std::vector<Endpoint>(1, loopback(80)));
+  }
+  const auto other = co_await env.network.resolve_family("127.0.0.1", 80, Address::Family::v6);
+  CHECK(outcome(other) == "host_not_found");
+}
+
+CONFORMANCE("a lookup of one family has only its addresses") {
+  run(backend, [](Env& env) { return resolves_one_family(env); });
+}
+
 const std::string unknown = "no-such-host.invalid";
 
 Task<void> resolves_nothing(Env& env) {

@@ -11,7 +11,7 @@
 
 namespace piccolo::service_test::dns {
 
-enum class Trouble : std::uint8_t { none, late, failing, no_ipv4 };
+enum class Trouble : std::uint8_t { none, late, failing, no_ipv4, no_ipv6 };
 constexpr Duration lateness = 600ms;
 
 // Gives the name `pods.test` the first so many of two hosts.
@@ -104,9 +104,10 @@ struct NameServer {
     const std::string_view question =
         query.substr(header_bytes, query.find('\0', header_bytes) + 5 - header_bytes);
     const bool is_ipv4 = question[question.size() - 3] == 1;
-    const bool fails = trouble == Trouble::failing || (trouble == Trouble::no_ipv4 && is_ipv4);
+    const bool fails =
+        trouble == Trouble::failing || trouble == (is_ipv4 ? Trouble::no_ipv4 : Trouble::no_ipv6);
     const char code = fails ? '\2' : hosts == 0 ? '\3' : '\0';  // SERVFAIL, NXDOMAIN or success
-    const auto records = static_cast<char>(fails ? 0 : hosts);
+    const auto records = static_cast<char>(fails || (!is_ipv4 && !has_ipv6) ? 0 : hosts);
     std::string answer(query.substr(0, 2));
     answer += {'\x85', static_cast<char>(0x80 | code), 0, 1, 0, records, 0, 0, 0, 0};
     answer += question;
@@ -133,6 +134,7 @@ struct NameServer {
 
   unsigned hosts = 0;
   Trouble trouble = Trouble::none;
+  bool has_ipv6 = true;
 };
 
 Task<void> follow_real_group(Env& env) {
@@ -150,6 +152,49 @@ Task<void> follow_real_group(Env& env) {
 TEST_CASE("glibc: a group follows late, failed, partial, changed and empty answers", "[.glibc]") {
   RealWorld world({.handle_signals = false});
   world.start(0, &follow_real_group);
+  world.run();
+}
+
+// Connects to one host, and then adds the other. Returns true if the second one is held up.
+Task<bool> is_second_held_up(Env& env, HostPort first, HostPort second) {
+  Watched log(env);
+  PeerOptions options;
+  options.discovery.hosts = {first};
+  PeerSet peers(log.env, options);
+  Scope scope(env.executor);
+  scope.spawn(peers.run(&hold));
+  co_await until_connected(peers, 1);
+  log.text.clear();
+  peers.add(second);
+  co_await log.until_logged(second.to_string());
+  const bool is_held_up = log.text.contains("through the other address family");
+  CHECK(peers.connected().size() == (is_held_up ? 1 : 2));
+  co_await cancel_and_join(scope);
+  co_return is_held_up;
+}
+
+// dns_test.py puts `listed.test` into /etc/hosts, with only an IPv4 address.
+Task<void> mix_families(Env& env) {
+  NameServer server;
+  const Listener members = env.network.listen(Endpoint(*Address::parse("::"), 7000)).value();
+  Scope scope(env.executor);
+  scope.spawn(server.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
+  const HostPort address("::1", 7000);
+  for (const Trouble trouble : {Trouble::none, Trouble::no_ipv6, Trouble::failing}) {
+    server = {1, trouble, false};
+    const HostPort name(trouble == Trouble::failing ? "listed.test" : "pods.test", 7000);
+    const bool address_waits = co_await is_second_held_up(env, name, address);
+    const bool name_waits = co_await is_second_held_up(env, address, name);
+    INFO(static_cast<int>(trouble));
+    CHECK(address_waits == (trouble == Trouble::no_ipv6));
+    CHECK(name_waits == (trouble == Trouble::no_ipv6));
+  }
+  co_await cancel_and_join(scope);
+}
+
+TEST_CASE("glibc: a name with one family only holds up a peer if a query has failed", "[.glibc]") {
+  RealWorld world({.handle_signals = false});
+  world.start(0, &mix_families);
   world.run();
 }
 

@@ -1,4 +1,4 @@
-"""Runs the case of dns_test.cpp that uses glibc, in namespaces with only loopback: dns_test.py CLUSTER_TESTS"""
+"""Runs the cases of dns_test.cpp that use glibc, in namespaces with only loopback: dns_test.py CLUSTER_TESTS"""
 
 import subprocess
 import sys
@@ -7,7 +7,7 @@ from pathlib import Path
 
 SKIPPED = 4  # `skip_code` in tests/CMakeLists.txt
 SET_UP = """ip link set lo up && mount --bind resolv.conf /etc/resolv.conf && mount --bind nsswitch.conf /etc/nsswitch.conf &&
-exec "$0" '[glibc]'"""
+mount --bind hosts /etc/hosts && exec "$0" '[glibc]'"""
 
 if subprocess.run(["unshare", "-rmn", "true"], check=False).returncode != 0:
     print("skipped: this machine does not permit network namespaces")
@@ -15,7 +15,8 @@ if subprocess.run(["unshare", "-rmn", "true"], check=False).returncode != 0:
 with tempfile.TemporaryDirectory() as directory:
     Path(directory, "resolv.conf").write_text("nameserver 127.0.0.1\noptions timeout:30 attempts:1\n")
     Path(directory, "nsswitch.conf").write_text("hosts: files dns\n")
+    Path(directory, "hosts").write_text("127.0.0.1 localhost\n127.0.0.3\tother.test Listed.test # pods.test\n")
     done = subprocess.run(["unshare", "-rmn", "sh", "-c", SET_UP, sys.argv[1]], cwd=directory, check=False,
                           stdout=subprocess.PIPE, text=True)
 print(done.stdout)
-sys.exit(0 if done.returncode == 0 and "in 1 test case" in done.stdout else 1)
+sys.exit(0 if done.returncode == 0 and "in 2 test cases" in done.stdout else 1)

@@ -167,7 +167,7 @@ TEST_CASE("a name with a complete answer in the past does not wait for other mac
   });
 }
 
-TEST_CASE("a name that has only one family is connected next to other machines after a minute") {
+TEST_CASE("a name whose answers stay partial is connected next to other machines after a minute") {
   for_all([](Node node, What what) {
     Cluster cluster(node, {{"n2", 7000}, missing_address(what, 3)});
     cluster.trouble(what, 1h);

@@ -27,6 +27,12 @@ Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing)
                       env.network.resolve(name.host, name.port));
 }
 
+Task<Answer> look_up_family(Env& env, const HostPort& name, const TimingConfig& timing,
+                            Address::Family family) {
+  return with_timeout(env.clock, std::max(timing.connect_timeout, lookup_time_max),
+                      env.network.resolve_family(name.host, name.port, family));
+}
+
 bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept {
   return std::ranges::any_of(addresses, [family](const Endpoint& each) {
     return each.address.canonical().family() == family;

@@ -86,14 +86,35 @@ void PeerDialer::release() noexcept {
   doubt_.reset();
 }
 
+// The names of other entries that may stand for these addresses, if all have one family.
+std::vector<HostPort> PeerDialer::names_in_doubt(const std::vector<Endpoint>& addresses) const {
+  const bool has_v4 = has_family(addresses, Address::Family::v4);
+  if (has_v4 == has_family(addresses, Address::Family::v6)) return {};
+  return table_.families().names_in_doubt(has_v4 ? Address::Family::v4 : Address::Family::v6,
+                                          host_.port);
+}
+
+// Only an entry that is held up makes these lookups, so that a list with one family needs none.
+Task<bool> PeerDialer::dispel_doubts(std::vector<Endpoint> addresses) {
+  const bool has_v4 = has_family(addresses, Address::Family::v4);
+  const Address::Family own = has_v4 ? Address::Family::v4 : Address::Family::v6;
+  for (const HostPort& name : names_in_doubt(addresses)) {
+    const bool is_absent = co_await table_.families().confirm_absence(env_, timing_, name, own);
+    if (!is_absent) co_return false;
+  }
+  const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
+  if (!missing) co_return true;
+  co_return co_await table_.families().confirm_absence(env_, timing_, host_, *missing);
+}
+
 std::optional<PeerDialer::Attempt> PeerDialer::claim(const std::vector<Endpoint>& addresses) {
   release();
   PeerTable::Claim known = table_.claim(addresses);
   if (!known) return Attempt::claimed;
-  if (known.is_in_doubt()) return Attempt::in_doubt;
+  if (!names_in_doubt(addresses).empty()) return Attempt::in_doubt;
   const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
   if (missing && !has_family(addresses, *missing)) {
-    FamilyClaims::Claim unknown = table_.families().claim_unknown(*missing, host_.port);
+    FamilyClaims::Claim unknown = table_.families().claim_unknown(*missing, host_);
     if (!unknown) return Attempt::in_doubt;
     doubt_.emplace(std::move(unknown));
   }
@@ -130,7 +151,12 @@ Task<PeerDialer::Attempt> PeerDialer::try_host() {
   if (!is_address_) families_.add(*targets, env_.clock.now());
   const std::vector<Endpoint>& known = is_address_ ? *targets : families_.addresses();
   if (any_is_self(known)) co_return Attempt::is_self;
-  if (const std::optional<Attempt> refusal = claim(known)) co_return *refusal;
+  std::optional<Attempt> refusal = claim(known);
+  if (refusal == Attempt::in_doubt) {
+    const bool is_dispelled = co_await dispel_doubts(known);
+    if (is_dispelled) refusal = claim(known);
+  }
+  if (refusal) co_return *refusal;
   resolved(*targets);
   std::error_code error;
   for (const Endpoint& target : *targets) {

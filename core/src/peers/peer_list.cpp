@@ -160,7 +160,10 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
         const Result<void> ended = co_await end_members(group, members);
         if (!ended) co_return;
       }
-      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group.port));
+      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group));
+      if (!is_accepted) {
+        is_accepted = co_await claims_.confirm_absence(env_, timing_, group, preferred);
+      }
       if (is_accepted) replace_members(group, members, std::move(next));
     }
     if (verdict == NameWatch::Verdict::gone && !members.empty()) {

@@ -4,6 +4,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -74,6 +75,11 @@ class Network {
   // `Result<std::vector<Endpoint>>`: the addresses of a name, or the address that `host` contains.
   // Best first, never empty. Fails with `host_not_found`, `resolve_again`.
   [[nodiscard]] Resolve resolve(std::string host, std::uint16_t port);
+  // The same, but only the addresses of one family. `resolve` leaves a family out both if the name
+  // has no such address and if only that query has failed. This call tells the two apart: it fails
+  // with `host_not_found` in the first case, and with `resolve_again` in the second.
+  [[nodiscard]] Resolve resolve_family(std::string host, std::uint16_t port,
+                                       Address::Family family);
 
   // All addresses of this machine, including loopback. They may change while the machine runs.
   virtual Result<std::vector<Address>> local_addresses() = 0;
@@ -121,6 +127,7 @@ class ResolveOperation final : public BasicOperation<ResolveOperation, std::vect
   ~ResolveOperation() { abandon(); }
   const std::string& host() const noexcept { return host_; }
   std::uint16_t port() const noexcept { return port_; }
+  std::optional<Address::Family> family() const noexcept { return family_; }  // empty for both
 
   void start() { network_.start_resolve(*this); }
   void forget() noexcept { network_.forget_resolve(*this); }
@@ -131,6 +138,7 @@ class ResolveOperation final : public BasicOperation<ResolveOperation, std::vect
   Network& network_;
   std::string host_;
   std::uint16_t port_;
+  std::optional<Address::Family> family_;
 };
 
 // The awaitable that `connect` returns.
@@ -149,13 +157,17 @@ struct Network::Resolve {
   Network* network;
   std::string host;
   std::uint16_t port;
+  std::optional<Address::Family> family;
 };
 
 inline ConnectOperation::ConnectOperation(const Network::Connect& description) noexcept
     : network_(*description.network), remote_(description.remote) {}
 
 inline ResolveOperation::ResolveOperation(Network::Resolve description) noexcept
-    : network_(*description.network), host_(std::move(description.host)), port_(description.port) {}
+    : network_(*description.network),
+      host_(std::move(description.host)),
+      port_(description.port),
+      family_(description.family) {}
 
 inline Network::Connect Network::connect(const Endpoint& remote) noexcept {
   return Connect{this, remote};
@@ -163,6 +175,13 @@ inline Network::Connect Network::connect(const Endpoint& remote) noexcept {
 
 inline Network::Resolve Network::resolve(std::string host, std::uint16_t port) {
   return Resolve(*this, std::move(host), port);
+}
+
+inline Network::Resolve Network::resolve_family(std::string host, std::uint16_t port,
+                                                Address::Family family) {
+  Resolve description(*this, std::move(host), port);
+  description.family = family;
+  return description;
 }
 
 }  // namespace piccolo

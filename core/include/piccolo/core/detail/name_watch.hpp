@@ -19,6 +19,8 @@ using Answer = Result<std::vector<Endpoint>>;
 
 // A late answer counts like any other, so this lets the resolver try all its name servers.
 Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing);
+Task<Answer> look_up_family(Env& env, const HostPort& name, const TimingConfig& timing,
+                            Address::Family family);
 
 bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept;
 

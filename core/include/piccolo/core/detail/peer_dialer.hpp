@@ -24,7 +24,7 @@ class PeerDialer {
         families_(lookup_interval),
         self_(self),
         table_(table) {}
-  virtual ~PeerDialer() = default;
+  virtual ~PeerDialer() { table_.families().forget(host_); }
   PeerDialer(const PeerDialer&) = delete;
   PeerDialer& operator=(const PeerDialer&) = delete;
 
@@ -73,6 +73,9 @@ class PeerDialer {
   // Replaces the claim. If that is not possible, it claims nothing and returns the reason.
   std::optional<Attempt> claim(const std::vector<Endpoint>& addresses);
   void release() noexcept;
+  std::vector<HostPort> names_in_doubt(const std::vector<Endpoint>& addresses) const;
+  // Returns true if the name server confirms that no answer was partial.
+  Task<bool> dispel_doubts(std::vector<Endpoint> addresses);
 
   const Self& self_;
   PeerTable& table_;

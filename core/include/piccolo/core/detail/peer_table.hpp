@@ -31,8 +31,6 @@ class PeerTable {
     Claim& operator=(Claim&&) = delete;
     ~Claim();
     explicit operator bool() const noexcept { return table_ != nullptr; }
-    // True if a partial DNS answer may hide that the peer is connected through the other family.
-    bool is_in_doubt() const noexcept { return family_.is_in_doubt(); }
 
    private:
     friend class PeerTable;
