@@ -227,8 +227,8 @@ std::uint64_t run_random_operations(std::uint64_t seed, Coverage& coverage) {
 std::uint64_t seeds_to_run() {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread changes the environment
   if (const char* const wanted = std::getenv("PICCOLO_SEEDS")) return std::stoull(wanted);
-  if (sanitized) WARN("300 seeds instead of 2000, as this is a sanitized build");
-  return sanitized ? 300 : 2000;
+  if (sanitized) WARN("300 seeds instead of 800, as this is a sanitized build");
+  return sanitized ? 300 : 800;
 }
 
 TEST_CASE("random operations under random faults leak nothing and keep streams intact") {

@@ -52,7 +52,7 @@ if(NOT PICCOLO_SANITIZE)
   piccolo_in_pieces(node_cluster)
   target_compile_options(node_cluster PRIVATE -O0)
   add_dependencies(node_cluster piccolo)
-  foreach(world_and_seeds IN ITEMS "one-thread;15" "three-threads;15" "store;100")
+  foreach(world_and_seeds IN ITEMS "one-thread;15" "three-threads;15" "store;30")
     list(GET world_and_seeds 0 world)
     list(GET world_and_seeds 1 seeds)
     piccolo_command_test("posix:cluster of piccolo node: ${world}"

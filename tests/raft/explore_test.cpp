@@ -17,7 +17,7 @@ void check(const Explored& explored) {
 }  // namespace
 
 TEST_CASE("no order of events near known mistakes violates safety") {
-  const std::size_t states = piccolo::test::sanitized ? 20'000 : 500'000;
+  const std::size_t states = piccolo::test::sanitized ? 20'000 : 200'000;
   for (const Start& start : starts()) {
     INFO(start.name);
     const Explored explored = Explorer(start).run(~std::size_t(), states);

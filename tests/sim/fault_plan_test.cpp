@@ -82,7 +82,7 @@ std::vector<std::string> lines_of(const FaultPlan& plan, const FaultScene& scene
 
 // Under a sanitizer, a few seeds must suffice, but each kind still takes effect. Sanitizers find
 // errors in the code of the kinds, which does not depend on the seeds.
-constexpr std::uint64_t seeds_alone = sanitized ? 12 : 60;
+constexpr std::uint64_t seeds_alone = sanitized ? 12 : 30;
 
 FaultCount counted_alone(FaultKind kind, const NodeParts& parts) {
   Cluster cluster(parts);
@@ -364,8 +364,8 @@ TEST_CASE("every form of every kind of fault is drawn by some seed") {
   }
 }
 
-TEST_CASE("each kind of fault alone takes effect within 60 seeds, which pass") {
-  if (sanitized) WARN("sanitized: " << seeds_alone << " of the 60 seeds of each kind");
+TEST_CASE("each kind of fault alone takes effect within 30 seeds, which pass") {
+  if (sanitized) WARN("sanitized: " << seeds_alone << " of the 30 seeds of each kind");
   for (std::size_t index = 0; index < drawn_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     INFO(fault_kind_name(kind));

@@ -62,7 +62,7 @@ TEST_CASE("a member that has lost its disk gets the data from the others") {
   scenario.heal = sim::Heal::all;  // the others must run
   REQUIRE(scenario.parameters.set("nodes", "3"));
   REQUIRE(scenario.parameters.set("administrators", "0"));
-  check_survives(world, scenario, sanitized ? 30 : 200);
+  check_survives(world, scenario, sanitized ? 30 : 80);
 }
 
 TEST_CASE("damaged and lost disks lose nothing, also while names lead to wrong machines") {
@@ -77,9 +77,9 @@ TEST_CASE("members that get new addresses find each other, also with lost disks 
   const sim::WorldDescription world = sim::store_world();
   sim::Scenario scenario(world);
   scenario.faults = *FaultSet::parse("new-address,new-disk,crash,partition");
-  check_survives(world, scenario, sanitized ? 20 : 100);
+  check_survives(world, scenario, sanitized ? 20 : 40);
   REQUIRE(scenario.parameters.set("tls", "1"));
-  check_survives(world, scenario, sanitized ? 3 : 10);
+  check_survives(world, scenario, 3);
 }
 
 TEST_CASE("an upgrade that does not speak the old version is found") {

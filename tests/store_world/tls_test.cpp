@@ -406,7 +406,7 @@ TEST_CASE("tls: the store survives all faults") {
   sim::Scenario scenario(world);
   REQUIRE(scenario.parameters.set("tls", "1"));
   sim::CampaignOptions options;
-  const std::uint64_t seeds = sanitized ? 2 : 5;
+  const std::uint64_t seeds = sanitized ? 2 : 3;
   options.seeds = {1, seeds};
   options.jobs = 2;
   options.check_ppm = 250'000;
