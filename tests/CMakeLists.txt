@@ -182,7 +182,7 @@ macro(piccolo_test_of_cases target name cases)
   set_tests_properties("${name}" PROPERTIES ${properties} FAIL_REGULAR_EXPRESSION "No tests ran")
 endmacro()
 
-set(folders netns unit config os node raft net_sim conformance service storage sim scenario campaign determinism guards real)
+set(folders netns unit config os node raft net_sim conformance service web storage sim scenario campaign determinism guards real)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
 else()
