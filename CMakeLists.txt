@@ -11,6 +11,7 @@ option(PICCOLO_SEPARATE_EDITS "Compile sources that differ from HEAD outside the
 set(PICCOLO_TEST_COMPONENT "" CACHE STRING "Require only the packages for the tests of these components (tests/components.txt)")
 set(PICCOLO_PRESET "" CACHE STRING "Set by ./dev, to notice when CMake has reset this cache")
 set(PICCOLO_SANITIZE "" CACHE STRING "Sanitizers for the whole build: address,undefined or thread")
+option(PICCOLO_UBSAN_EVERYWHERE "With OFF, the sanitizer `undefined` only instruments the code that runs in production" ON)
 
 # For Piccolo's targets only: nothing that is set here reaches the project that adds this folder.
 set(CMAKE_CXX_STANDARD 23)
@@ -37,6 +38,9 @@ if(PICCOLO_SANITIZE)
   add_compile_options(-fsanitize=${PICCOLO_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   if(PICCOLO_SANITIZE MATCHES address)  # which finds these overflows too
     add_compile_options(-fno-sanitize=object-size)
+  endif()
+  if(NOT PICCOLO_UBSAN_EVERYWHERE)  # it takes a third of the time to compile
+    add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:PICCOLO_RUNS_IN_PRODUCTION>>>:-fno-sanitize=undefined>)
   endif()
   add_link_options(-fsanitize=${PICCOLO_SANITIZE})
   add_compile_definitions(FMT_CONSTEVAL=)  # the other builds check format strings, which takes a tenth of their time
@@ -79,6 +83,13 @@ include(lint/piccolo_lint.cmake)
 
 foreach(name IN LISTS piccolo_libraries piccolo_programs)
   add_subdirectory(${piccolo_${name}_directory})
+endforeach()
+
+foreach(name IN LISTS piccolo_libraries piccolo_programs)
+  if(NOT piccolo_${name}_directory MATCHES "^(net_sim|sim|programs|cli/run|compat)|/world$")
+    string(REGEX REPLACE "^piccolo_piccolo$" piccolo target piccolo_${name})
+    set_target_properties(${target} PROPERTIES PICCOLO_RUNS_IN_PRODUCTION ON)
+  endif()
 endforeach()
 
 # Command lines, piccolo.toml and deprecated functions need no speed.

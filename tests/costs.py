@@ -25,9 +25,9 @@ class Cost(NamedTuple):
     name: str
 
 
-def read_costs(file: Path) -> list[Cost]:
+def read_costs(*files: Path) -> list[Cost]:
     """Reads the lines that the script `timed` has written, and sorts them with the dearest test first."""
-    rows = [line.split("\t", 2) for line in file.read_text(encoding="utf-8").splitlines()]
+    rows = [line.split("\t", 2) for file in files for line in file.read_text(encoding="utf-8").splitlines()]
     return sorted((Cost(int(hundredths) / 100, preset, name) for hundredths, preset, name in rows), reverse=True)
 
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# fuzz.sh BUILD OPTION...: runs each fuzzer of a build tree on its corpus, with these options of libFuzzer.
+# fuzz.sh BUILD "NAME..." OPTION...: runs these fuzzers of a build tree on their corpora, with these options of libFuzzer.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-build=$1 options=("${@:2}")
+build=$1 names=$2 options=("${@:3}")
 
 # fuzz NAME PROGRAM [OPTION]
 fuzz() {
@@ -19,10 +19,12 @@ fuzz() {
 }
 
 mkdir -p "$build/corpus"
-tests/images/write_corpus.py "$build/corpus/image"
-for source in tests/*/*_fuzzer.cpp; do
-    name=$(basename "$source" _fuzzer.cpp)
-    [[ $name == store ]] || fuzz "$name" "$build/bin/${name}_fuzzer"
+for name in $names; do
+    [[ $name != image ]] || tests/images/write_corpus.py "$build/corpus/image"
+    if [[ $name == store ]]; then
+        parsers=$("$build/bin/store_fuzzer")
+        for parser in $parsers; do fuzz "store-$parser" "$build/bin/store_fuzzer" "--$parser"; done
+    else
+        fuzz "$name" "$build/bin/${name}_fuzzer"
+    fi
 done
-parsers=$("$build/bin/store_fuzzer")
-for name in $parsers; do fuzz "store-$name" "$build/bin/store_fuzzer" "--$name"; done

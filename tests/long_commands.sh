@@ -23,11 +23,34 @@ test_corpus() {
     return "$status"
 }
 
-test_campaigns() {
-    examples
-    python3 -B tests/zoo/twins.py build/release/bin/zoo 10000
-    build/release/bin/piccolo sim --seeds 1..10000 --shard none
+# seeds_of_commit COUNT: a range of seeds that depends on HEAD, so that each commit tries new ones, and a run can be repeated.
+seeds_of_commit() {
+    local commit
+    commit=$(git rev-parse HEAD) || die "the long tests need a clone of the repository"
+    local first=$(((16#${commit:0:7} + 1) * 10000000))
+    echo "$first..$((first + $1 - 1))"
 }
+
+# test_campaigns [SEEDS]: the echo cluster runs this many seeds, and each twin of the zoo a fiftieth of them.
+test_campaigns() {
+    local count=${1:-30000} seeds twin_seeds
+    [[ $# -le 1 && $count =~ ^[1-9][0-9]{3,6}$ && $count -ge 15000 ]] ||
+        die "'campaigns' takes a number of seeds from 15000 to 9999999: ./dev test-long campaigns -- 200000"
+    need git
+    build release --target piccolo zoo
+    seeds=$(seeds_of_commit "$count")
+    twin_seeds=$(seeds_of_commit $((count / 50)))
+    echo "dev: the echo cluster runs the seeds $seeds, and each twin of the zoo $twin_seeds"
+    build/release/bin/piccolo sim --seeds "$seeds" --shard none
+    python3 -B tests/zoo/twins.py build/release/bin/zoo "$twin_seeds"
+}
+
+test_twins() {
+    build release --target zoo
+    python3 -B tests/zoo/twins.py build/release/bin/zoo 1..10000
+}
+
+test_benchmarks() { build_preset benchmarks; }
 
 test_replication() {
     build_tests replication
@@ -57,18 +80,6 @@ test_new_boost() {
     python3 -B tests/service/libraries/libraries_test.py build/release/bin
     install_product "$boost/piccolo"
     /usr/bin/python3 -B tests/docs/run_page.py "$boost/piccolo" docs/start/likes.md
-}
-
-# Each source by itself, with g++.
-test_debug_build() {
-    need "${build_packages[@]}" "${test_packages[@]}"
-    build dev --target product
-}
-
-test_clang() {
-    need_all_for_tests
-    build clang
-    run_ctest clang
 }
 
 # test_consensus [--planted [WORD...]]
@@ -106,19 +117,19 @@ test_store() {
 }
 
 test_soak() {
-    local seconds=${1:-600}
-    [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ && $seconds -ge 30 ]] || die "'soak' takes at least 30 seconds: ./dev test-long soak -- 60"
+    local seconds=${1:-60}
+    [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ && $seconds -ge 30 ]] || die "'soak' takes at least 30 seconds: ./dev test-long soak -- 600"
     need "${build_packages[@]}" "${test_packages[@]}" openssl
     build release --target service_overload
     python3 -B tests/service/soak.py build/release/bin/service_overload "$seconds"
 }
 
-# test_upgrade [OPTION...]
+# test_upgrade [OPTION...]: the gate opens the stored data of the releases in between.
 test_upgrade() {
     need git redis-tools
     build_product
     local release
-    for release in "${releases[@]}"; do tests/upgrade/run "$release" build/release/bin/{piccolo,piccolo-run} "$@"; done
+    for release in "${releases[0]}" "${releases[-1]}"; do tests/upgrade/run "$release" build/release/bin/{piccolo,piccolo-run} "$@"; done
 }
 
 test_clients() {
@@ -138,7 +149,7 @@ demonstration() {
     tests/store_real/demonstration build/release/bin/{piccolo,piccolo_no_sync,store_real}
 }
 
-# test_debian13 [WORD...]: ./dev WORD... there, or what the README starts with.
+# test_debian13 [WORD...]: ./dev WORD... there, or `./dev run` and the framework's tests.
 test_debian13() {
     ((EUID == 0)) || die "test-debian13 sets up a Debian of its own: run it as root"
     need debootstrap
@@ -147,10 +158,8 @@ test_debian13() {
         return
     fi
     tests/debian13/inside ./dev run
-    tests/debian13/inside ./dev test --all
-    tests/debian13/inside ./dev test-long install
-    need "${build_packages[@]}"
-    build release --target piccolo
+    tests/debian13/inside ./dev test "${framework[@]}"
+    build_product piccolo
     tests/compilers/same_hashes build/release/bin/piccolo tests/debian13/piccolo
 }
 

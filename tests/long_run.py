@@ -1,9 +1,9 @@
 """Runs the tests that the gate leaves out, and ends with a table. They need root and micromamba.
 
-Without names, it runs the tests that every change needs. --matching adds those that cover one part
-of the product, and --release also adds those of other platforms. Each of these three leaves out what
-has passed with the files as they are now, so it continues after an interruption. Logs and results are
-in build/long. Exit code 1: a test has failed.
+Without names, it runs the second level of checks, which every change needs. --matching adds the tests
+that cover one part of the product, and --release runs all that a release needs. These three leave out
+each test that has passed and whose files have not changed since, so they continue after an
+interruption. Logs and results are in build/long. Exit code 1: a test has failed.
 """
 
 import argparse
@@ -13,31 +13,43 @@ import os
 import subprocess
 import sys
 import time
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import NamedTuple
 
+import costs
+
 RESULTS = Path("build/long")
-TIERS = ("always", "matching", "release")
+TIERS = ("always", "matching", "release", "demand")
 
 
 class LongTest(NamedTuple):
     name: str
-    when: str  # one of TIERS, and `pages` if it follows pages of the manual
+    tier: str
     arguments: str
     about: str
-    old_names: str
+    old_names: list[str]
+    patterns: list[str]  # the files that it depends on
+    specific: list[str]  # the files that only count for the tests that name them
 
-    def tier(self) -> str:
-        return self.when.split()[0]
+    def depends_on(self, file: str) -> bool:
+        if file.endswith(".md"):
+            return matches(file, [pattern for pattern in self.patterns if pattern.endswith(".md")])
+        return matches(file, self.patterns) or not matches(file, self.specific)
 
     def digest(self) -> str:
-        return digest_of_files("pages" in self.when.split())
+        """Covers the files of the checkout that can affect this test, with their edits."""
+        digest = hashlib.sha256()
+        for name in sorted(git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")):
+            if os.path.isfile(name) and self.depends_on(name):
+                digest.update(f"{name} {os.access(name, os.X_OK)}\0".encode() + Path(name).read_bytes())
+        return digest.hexdigest()
 
 
 class Result(NamedTuple):
     outcome: str = "not run"
     commit: str = ""
-    files: str = ""  # see digest_of_files
+    files: str = ""  # see LongTest.digest
     minutes: float = 0
     cpu_minutes: float = 0
 
@@ -46,13 +58,25 @@ def git(*words: str) -> str:
     return subprocess.run(["git", *words], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def digest_of_files(has_pages: bool) -> str:
-    """Covers the checkout with its edits, and its Markdown files only with `has_pages`."""
-    digest = hashlib.sha256()
-    for name in sorted(git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")):
-        if os.path.isfile(name) and (has_pages or not name.endswith(".md")):
-            digest.update(f"{name} {os.access(name, os.X_OK)}\0".encode() + Path(name).read_bytes())
-    return digest.hexdigest()
+def matches(file: str, patterns: list[str]) -> bool:
+    return any(fnmatchcase(file, pattern) or file.startswith(f"{pattern}/") for pattern in patterns)
+
+
+def read_tests(table: Path) -> list[LongTest]:
+    groups: dict[str, list[str]] = {}
+
+    def expand(words: str) -> list[str]:
+        return [pattern for word in words.split() for pattern in (groups[word] if word.startswith("@") else [word])]
+
+    tests = []
+    for row in table.read_text(encoding="utf-8").splitlines():
+        if row.startswith("@"):
+            group, _, words = row.partition(" = ")
+            groups[group] = expand(words)
+        elif row[:1].isalpha():
+            name, tier, arguments, about, files, old_names = map(str.strip, row.split("|"))
+            tests.append(LongTest(name, tier, arguments, about, old_names.split(), expand(files), groups["@specific"]))
+    return tests
 
 
 def read_result(name: str) -> Result:
@@ -66,26 +90,39 @@ def write_result(name: str, result: Result) -> None:
     (RESULTS / f"{name}.json").write_text(json.dumps(result), encoding="utf-8")
 
 
+def times_of(test: LongTest) -> Path:
+    """The file with the CPU time of each test that ctest has run for this long test."""
+    return RESULTS / f"{test.name}.tsv"
+
+
 def run(test: LongTest) -> None:
     name = test.name
     print(f"\n######## {name}", flush=True)
     result = Result("unfinished", git("describe", "--always", "--dirty", "--exclude=*").strip(), test.digest())
     write_result(name, result)
+    times = times_of(test)
+    times.write_text("", encoding="utf-8")
     began, cpu_before = time.monotonic(), sum(os.times()[:4])
     # As in the gate, a skip that is not listed is a failure.
     script = 'set -o pipefail; CI=true ./dev test-long "$0" -- 2>&1 | tee "$1"'
-    code = subprocess.run(["bash", "-c", script, name, RESULTS / f"{name}.log"], stdin=subprocess.DEVNULL, check=False).returncode
+    code = subprocess.run(["bash", "-c", script, name, RESULTS / f"{name}.log"], stdin=subprocess.DEVNULL, check=False,
+                          env=os.environ | {"DEV_CPU_TIMES": str(times.resolve())}).returncode
     write_result(name, result._replace(outcome="FAILED" if code else "passed", minutes=(time.monotonic() - began) / 60,
                                        cpu_minutes=(sum(os.times()[:4]) - cpu_before) / 60))
 
 
 def print_table(tests: list[LongTest]) -> None:
+    if dearest := costs.read_costs(*filter(Path.exists, map(times_of, tests))):
+        print()
+        costs.print_tests(dearest)
     print(f"\n{'long test':12} {'result':11} {'minutes':>7} {'CPU':>6}  commit")
     for test in tests:
         name, result = test.name, read_result(test.name)
         remark = "; files have changed since" if result.files and result.files != test.digest() else ""
         remark += f"; see {RESULTS / name}.log" if result.outcome == "FAILED" else ""
         print(f"{name:12} {result.outcome:11} {result.minutes:7.1f} {result.cpu_minutes:6.1f}  {result.commit}{remark}".rstrip())
+    results = [read_result(test.name) for test in tests]
+    print(f"{'total':24} {sum(each.minutes for each in results):7.1f} {sum(each.cpu_minutes for each in results):6.1f}")
 
 
 def unfinished(tests: list[LongTest]) -> list[LongTest]:
@@ -98,28 +135,27 @@ def parse_options(tests: list[LongTest]) -> argparse.Namespace:
         usage="%(prog)s [--table | --list] [--matching | --release | NAME...]\n       %(prog)s NAME -- ARGUMENT...",
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="tests, when they run, and their optional arguments:\n"
-        + "".join(f"  {each.name:12}{each.tier():9}{each.arguments:11}{each.about}\n" for each in tests))
+        + "".join(f"  {each.name:13}{each.tier:9}{each.arguments:11}{each.about}\n" for each in tests))
     parser.add_argument("names", nargs="*", metavar="NAME", help="run these tests, even if they have passed")
     parser.add_argument("--matching", dest="tier", action="store_const", const="matching", default="always",
-                        help="all tests except those that run once for each release")
-    parser.add_argument("--release", dest="tier", action="store_const", const="release", help="all tests")
+                        help="also the tests that each cover one part of the product")
+    parser.add_argument("--release", dest="tier", action="store_const", const="release", help="all tests except those that only run by name")
     parser.add_argument("--table", action="store_true", help="only print the table")
     parser.add_argument("--list", action="store_true", help="only print the names, as JSON")
     options = parser.parse_args()
     names = []
     for word in options.names:
-        if not (meant := [each for each in tests if word in (each.name, *each.old_names.split())]):
+        if not (meant := [each for each in tests if word in (each.name, *each.old_names)]):
             parser.error(f"unknown long test `{word}`; use some of: {' '.join(each.name for each in tests)}")
         names += meant
-    options.names = list(dict.fromkeys(names))
+    options.names = list({each.name: each for each in names}.values())
     return options
 
 
 def main() -> int:
-    rows = Path("tests/long_tests.txt").read_text(encoding="utf-8").splitlines()
-    tests = [LongTest(*map(str.strip, row.split("|"))) for row in rows if row[:1].isalpha()]
+    tests = read_tests(Path("tests/long_tests.txt"))
     options = parse_options(tests)
-    chosen = options.names or [each for each in tests if TIERS.index(each.tier()) <= TIERS.index(options.tier)]
+    chosen = options.names or [each for each in tests if TIERS.index(each.tier) <= TIERS.index(options.tier)]
     if options.list:
         print(json.dumps([each.name for each in chosen]))
         return 0

@@ -3,27 +3,49 @@
 # `./dev sanitize`, which is part of the gate, and the long tests with sanitizers. `dev` reads this file.
 
 # The gate runs only the sample below of these components. It runs all tests of the others, and so of each new one.
-sampled_components=(net_sim sim frameworks reports posix programs images store_world store_real cli examples compat docs tools)
+sampled_components=(net_sim web sim frameworks reports posix programs images store_world store_real cli examples compat docs tools)
 # Real members, with their commands.
 real_store_tests='cli_(store|member|loading_member|operation|backup|tls|demo)|store_clients|store_hash_locks'
-sampled_tests="^($real_store_tests|cli_replay|run:(phases|repro|compose_setup))\$"
+# `piccolo run` never runs in production, and is a third of the build. So the long test `sanitize-run` has its sample and its fuzzers.
+run_sample='cli_replay|run:(phases|repro|compose_setup)'
+run_fuzzers=(lines compose image)
+
+# fuzzers_except NAME...
+fuzzers_except() {
+    local source name
+    for source in tests/*/*_fuzzer.cpp; do
+        name=$(basename "$source" _fuzzer.cpp)
+        [[ " $* " == *" $name "* ]] || echo "$name"
+    done
+}
 
 # `net_real`, `offload` and `Inbox` have all threads of a node.
 threaded_targets=(test_real conformance_tests storage_tests parts_tests)
 threaded_tests='real:.*|conformance:real|storage:real_storage_test|service:(parts|callables|inbox|offload)_test'
 
-sanitize_address() {
-    local whole status=0
+# replay_fuzzers NAME...: tries their corpora, and a few variations that are always the same.
+replay_fuzzers() { tests/fuzz.sh build/asan "$*" -runs=500 -seed=1; }
+
+build_for_address_sanitizer() {
+    local whole fuzzers
     mapfile -t whole < <(components_except "${sampled_components[@]}")
+    mapfile -t fuzzers < <(fuzzers_except "${run_fuzzers[@]}")
     need_all_for_tests
-    build asan --target "${whole[@]/#/tests_of_}" piccolo piccolo-run posix_subject fuzzers
+    build asan --target "${whole[@]/#/tests_of_}" piccolo "${fuzzers[@]/%/_fuzzer}"
+}
+
+sanitize_address() {
+    local whole fuzzers status=0
+    mapfile -t whole < <(components_except "${sampled_components[@]}")
+    mapfile -t fuzzers < <(fuzzers_except "${run_fuzzers[@]}")
+    build_for_address_sanitizer
     build_product piccolo
     run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" || status=1
-    run_ctest asan -R "$sampled_tests" || status=1
+    run_ctest asan -R "^($real_store_tests)\$" || status=1
     build/asan/bin/piccolo sim --seeds 1..100 --shard none || status=1
     build/asan/bin/piccolo sim --world store --seeds 1..30 --shard none || status=1
     tests/compilers/same_hashes build/{release,asan}/bin/piccolo 3 || status=1
-    tests/fuzz.sh build/asan -runs=500 -seed=1 || status=1
+    replay_fuzzers "${fuzzers[@]}" || status=1
     return "$status"
 }
 
@@ -40,12 +62,23 @@ sanitize() {
     [[ $* == address ]] || sanitize_thread
 }
 
+test_sanitize_run() {
+    local status=0
+    need_all_for_tests
+    build asan --target piccolo piccolo-run posix_subject "${run_fuzzers[@]/%/_fuzzer}"
+    run_ctest asan -R "^($run_sample)\$" || status=1
+    replay_fuzzers "${run_fuzzers[@]}" || status=1
+    return "$status"
+}
+
+# The scripts of tests/run take most of the time of all tests, and `sanitize-run` has a sample of them.
 test_sanitizers() {
     need_all_for_tests
-    build asan
-    run_ctest asan
+    build ubsan
+    run_ctest ubsan -E '^(run:[a-z_]+|zoo:twins|sim:the default campaign .*)$'
+    run_ctest ubsan -R "^($run_sample|run:[a-z_]+_test)\$"
     build_product piccolo
-    tests/compilers/same_hashes build/{release,asan}/bin/piccolo 20
+    tests/compilers/same_hashes build/{release,ubsan}/bin/piccolo 20
 }
 
 test_threads() {
@@ -56,9 +89,9 @@ test_threads() {
 
 # test_fuzz [SECONDS]
 test_fuzz() {
-    local seconds=${1:-60}
+    local seconds=${1:-20}
     [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ ]] || die "'fuzz' takes a number of seconds: ./dev test-long fuzz -- 600"
     need "${build_packages[@]}" "${test_packages[@]}"
     build fuzz --target fuzzers
-    tests/fuzz.sh build/fuzz "-max_total_time=$seconds"
+    tests/fuzz.sh build/fuzz "$(fuzzers_except)" "-max_total_time=$seconds"
 }

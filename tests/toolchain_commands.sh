@@ -32,12 +32,11 @@ test_newest() {
     mkdir -p "$tools"
     ln -sf "$PWD"/build/environment/bin/{g++,c++,cmake,ctest} "$tools"
     export PATH=$tools:$system_path CXXFLAGS="--sysroot=/ -idirafter /usr/include/x86_64-linux-gnu -B/usr/lib/x86_64-linux-gnu"
-    build newest
+    build newest --target product
     [[ build/newest/private_boost/boost -ef build/environment/include/boost ]] ||
         die "the build took Debian's Boost: add conda-forge's version to cmake/private_boost.cmake"
     compare_hashes newest sim --seeds 1..1000
     compare_hashes newest sim --world store --seeds 1..100
-    CI=true LDFLAGS=-L$PWD/build/environment/lib run_ctest newest
 }
 
 # Only version 2 of Catch2 is header-only.

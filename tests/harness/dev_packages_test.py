@@ -46,7 +46,7 @@ class Packages(unittest.TestCase):
         for command in self.commands():
             output = subprocess.run(["bash", "-c", f"exec bash dev {command} 9>&1"], cwd=self.root, env=environment, text=True,
                                     capture_output=True, check=False).stdout
-            before, *configured = re.split(r"configured (release|dev|asan|tsan|fuzz)\n", output)
+            before, *configured = re.split(r"configured (release|dev|asan|ubsan|tsan|fuzz)\n", output)
             if configured:
                 checked.append(command)
                 installed = set(re.findall(r"[\w.+-]+", "".join(re.findall(r"apt-get -qq satisfy.*\n", before))))

@@ -51,6 +51,6 @@ endif()
 target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/echo/world/src)
 target_compile_definitions(sim_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-piccolo_command_test("sim:a correct node passes 3,000 seeds" COMMAND piccolo sim --seeds 1..3000
-  EXIT_CODE 0 OUTPUT "all 3,000 seeds passed")
-set_tests_properties("sim:a correct node passes 3,000 seeds" PROPERTIES LABELS sim TIMEOUT 1200 COST 15)
+piccolo_command_test("sim:the default campaign passes 10,000 seeds" COMMAND piccolo sim --seeds 1..10000 --shard none
+  EXIT_CODE 0 OUTPUT "all 10,000 seeds passed")
+set_tests_properties("sim:the default campaign passes 10,000 seeds" PROPERTIES TIMEOUT 1200 COST 50)
