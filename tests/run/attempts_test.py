@@ -3,30 +3,29 @@
 import re
 from pathlib import Path
 
+from perl_sockets import SOCKETS
 from support import main
 from workspace import RunTest
 
 # Answers the requests of each connection in turn. `reply` gets the number of the request and its path.
-SERVER = r"""
-use IO::Socket::INET;
+SERVER = SOCKETS + r"""
 $SIG{PIPE} = "IGNORE";
-sub call { my $s = shift; print $s "GET / HTTP/1.1\r\n\r\n"; my $head = <$s>; $head && $head =~ / 200 / }
+sub call { my $s = shift; put $s, "GET / HTTP/1.1\r\n\r\n"; my $head = <$s>; $head && $head =~ / 200 / }
 sub reply { my ($n, $path) = @_; %s }
-my $listener = IO::Socket::INET->new(LocalPort => 80, Listen => 9, ReuseAddr => 1) or die "listen: $!\n";
+my $listener = listener();
 $/ = "\r\n\r\n";
-while (my $peer = $listener->accept) {
+while (accept my $peer, $listener) {
     while (my $request = <$peer>) {
         my $status = reply(++$count, (split " ", $request)[1]) or last;
-        print $peer "HTTP/1.1 $status Status\r\nContent-Length: 0\r\n\r\n";
+        put $peer, "HTTP/1.1 $status Status\r\nContent-Length: 0\r\n\r\n";
     }
 }
 """
-CLIENT = r"""
-use IO::Socket::INET;
+CLIENT = SOCKETS + r"""
 $/ = "\r\n\r\n";
 for my $path (@ARGV) {
-    my $s = IO::Socket::INET->new("web:80") or die "connect: $!\n";
-    print $s "GET $path HTTP/1.1\r\n\r\n";
+    my $s = dial("web") or die "connect: $!\n";
+    put $s, "GET $path HTTP/1.1\r\n\r\n";
     my $head = <$s> or die "no reply\n";
     $head =~ / 200 / or die "FAILED: $path\n";
 }
@@ -67,7 +66,7 @@ class Excuses(AttemptsTest):
         self.seed(1, ["3500ms kill other, restart in 1s"], "failed `tests succeeds`")
 
     def test_it_depends_on_what_its_server_uses(self):
-        self.project(self.node("web", 'call(IO::Socket::INET->new("db:80") || return 500) ? 200 : 500') + self.node("db", "200"))
+        self.project(self.node("web", 'call(dial("db") || return 500) ? 200 : 500') + self.node("db", "200"))
         self.seed(0, ["3500ms kill db, restart in 1s"], "1 disturbed")
 
     def test_even_if_that_only_shows_later(self):
@@ -76,12 +75,12 @@ class Excuses(AttemptsTest):
         self.seed(0, ["500ms kill worker, restart in 3s"], " passed, 1 disturbed")
 
     def test_a_connection_that_a_fault_has_broken_excuses_it_later(self):
-        pool = '$idle //= IO::Socket::INET->new("db:80"); $n != 6 || call($idle) ? 200 : 500'
+        pool = '$idle //= dial("db"); $n != 6 || call($idle) ? 200 : 500'
         self.project(self.node("web", pool) + self.node("db", "200"))
         self.seed(0, ["1500ms kill db, restart in 100ms"], " passed, 1 disturbed")
 
     def test_a_link_that_only_the_error_uses_revives_no_fault(self):
-        self.project(self.node("web", '$n == 5 ? IO::Socket::INET->new("logs:80") && 500 : 200') + self.node("logs", "200"))
+        self.project(self.node("web", '$n == 5 ? dial("logs") && 500 : 200') + self.node("logs", "200"))
         self.seed(1, ["900ms web refuses connections for 300ms"], "failed `tests succeeds`")
 
     def test_a_node_cannot_blame_the_network_after_a_test_has_passed(self):
@@ -107,7 +106,7 @@ class WrongAnswers(AttemptsTest):
         super().project(nodes, command, keys)
 
     def service(self, status, keys=WARN):
-        web = f'my $db = IO::Socket::INET->new("db:80"); $db && call($db) ? 200 : {status}'
+        web = f'my $db = dial("db"); $db && call($db) ? 200 : {status}'
         self.project(self.node("web", web) + self.node("db", "200"), "perl client.pl /order", "must_succeed = true\n" + keys)
 
     def test_it_is_quoted_and_fails_a_strict_campaign(self):
@@ -137,7 +136,7 @@ class WrongAnswers(AttemptsTest):
         self.seed(6, ["0s delay all links by 1ms for 8s"], "`GET / => 500 Status`", "such as `delay all links", more=["--strict"])
 
     def test_a_lock_that_a_killed_node_has_left_fails_no_seed(self):
-        web = 'call(IO::Socket::INET->new("db:80")); sleep 1 if mkdir "first"; $n == 4 ? 503 : 200'
+        web = 'call(dial("db")); sleep 1 if mkdir "first"; $n == 4 ? 503 : 200'
         self.project(self.node("web", web) + self.node("db", "200"), "timeout 2 perl client.pl /")
         self.seed(0, ["500ms kill web, restart in 100ms"], " 0 failed", "only a fault such as `kill web")
         self.seed(1, ["1500ms kill web, restart in 100ms"], "failed `tests succeeds`")
@@ -171,7 +170,7 @@ class Deadlines(AttemptsTest):
                   "tests -> web: GET /orders/42; hit by `power off web, back in 200ms` at 0.500000 s")
 
     def test_also_those_of_a_node(self):
-        self.project(self.node("web", 'call(IO::Socket::INET->new("db:80")) ? 200 : 500') + self.node("db", "sleep 1; 200"))
+        self.project(self.node("web", 'call(dial("db")) ? 200 : 500') + self.node("db", "sleep 1; 200"))
         self.seed(3, ["500ms power off db, back in 200ms"], "tests -> web: GET /\n", "web -> db: GET /; hit by `power off db")
 
     def test_a_timeout_does_not_end_an_open_request(self):

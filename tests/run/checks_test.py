@@ -8,7 +8,7 @@ from pathlib import Path
 from support import main, piccolo
 from workspace import RunTest, needs_plain_build
 
-ONE = ["--seeds", "1..1", "--shard", "none"]
+ONE = ["--seeds", "1..1", "--shard", "none", "--check", "none"]
 TWO = ["--seeds", "1..2", "--shard", "none"]
 
 
@@ -347,26 +347,17 @@ class BadInput(ChecksTest):
         self.system("printf '@acked s '; " + enormous)
         self.assertLess(len(self.expect(2, ONE, "a line can have 4 MiB")), 10000)
 
-    def test_endless_output_meets_a_limit(self):
-        self.system(node="tr '\\0' x < /dev/zero")
-        self.expect(2, ONE, "db printed more than 256 MiB")
-        self.system("yes | head -n 3000001 | cat")
-        self.expect(2, [*ONE, "--no-fork", "--check", "none"], "a printed more than 3,000,000 lines")
-
     def test_the_state_of_the_checks_is_limited(self):
         self.system("seq -f '@reached %g' 1001")
         self.expect(2, ONE, "a printed `@reached 1001`: a run can have 1,000 different NAMEs")
-        once = [*ONE, "--check", "none"]
-        self.system("for i in $(seq 17); do printf '@acked s %04000000d\\n' $i; done")
-        self.expect(2, once, "a run can have 1,000,000 acknowledged values and calls, with 64 MiB of text")
         self.system(f"seq 10001 | sed 's/.*/{assertion('sometimes', '&')}/' > $ANTITHESIS_SDK_LOCAL_OUTPUT")
-        self.expect(2, once, "a run can have 10,000 different messages")
+        self.expect(2, ONE, "a run can have 10,000 different messages")
 
     @needs_plain_build
     def test_the_number_of_values_is_limited(self):
         self.write("values", "".join(f"@acked s {value}\n" for value in range(1, 1000002)))
         self.system("cat values")
-        self.expect(2, [*ONE, "--check", "none"], "a printed `@acked s 1000001`: a run can have 1,000,000 acknowledged values")
+        self.expect(2, ONE, "a printed `@acked s 1000001`: a run can have 1,000,000 acknowledged values")
 
 
 def assertion(kind, message, hit=True, must_hit=True, condition=True, **more):

@@ -1,9 +1,10 @@
 """A test suite for paced_test.py: `counting_suite.py KIND...` runs one case of each kind against a Redis called db."""
 
 import os
-import socket
 import sys
 import time
+# The suite starts hundreds of times, and importing `socket` would be a large part of each start.
+from _socket import socket
 
 
 class Client:
@@ -12,7 +13,10 @@ class Client:
 
     def ask(self, *words):
         try:
-            self.link = self.link or socket.create_connection(("db", 6379), 2)
+            if not self.link:
+                self.link = socket()
+                self.link.settimeout(2)
+                self.link.connect(("db", 6379))
             self.link.sendall(" ".join(words).encode() + b"\r\n")
             reply = self.link.recv(99)
             if not reply:

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 
 from support import main, piccolo
-from workspace import RunTest
+from workspace import BUSY_LIMIT, RunTest
 
 LINES = ["--setup", "seq 2000 > f", "--check", 'test "$( (cat f || zcat f.gz) | wc -l)" = 2000']
 PROMISE = ["--setup", "echo old > f", "--check", 'grep -q new f || { grep -q old f && ! grep -q done "$PICCOLO_OUTPUT"; }']
@@ -204,8 +204,9 @@ class CrashTest(RunTest):
     def test_a_check_that_hangs_or_crashes_on_a_state_fails(self):
         for action, text in (("sleep infinity", "did not end within"), ("kill -SEGV $$", "SIGSEGV"),
                              ("while :; do :; done", "the check hangs after a kill")):
-            self.crash(1, ["--check", f"if test -f f -a ! -s f; then {action}; fi", *(["--timeout", "3s"] * ("while" in action)),
-                           *shell("echo > f")], text, "--state 1 ")
+            limit = ["--timeout", BUSY_LIMIT] if "while" in action else []
+            self.crash(1, ["--check", f"if test -f f -a ! -s f; then {action}; fi", *limit, *shell("echo > f")],
+                       text, "--state 1 ")
 
     def test_mistakes_never_pass(self):
         touch = ["--", "touch", "f"]

@@ -3,29 +3,34 @@
 import re
 from pathlib import Path
 
+from perl_sockets import SOCKETS
 from support import main, piccolo
 from workspace import RunTest
 
-SERVER = r"""
-use IO::Socket::INET;
+SERVER = SOCKETS + r"""
 $SIG{PIPE} = "IGNORE";
-my $listener = IO::Socket::INET->new(LocalPort => 7, Listen => 9, ReuseAddr => 1) or die;
+my $listener = listener();
 while (1) {
-    my $peer = $listener->accept or select(undef, undef, undef, 0.1), next;
-    print $peer "ok\n" if <$peer>;
+    accept my $peer, $listener or select(undef, undef, undef, 0.1), next;
+    put $peer, "ok\n" if <$peer>;
 }
 """
 # Its argument is the number of refusals in a row after which it gives up.
-CLIENT = r"""
-use IO::Socket::INET;
+CLIENT = SOCKETS + r"""
 $| = 1;
 $SIG{PIPE} = "IGNORE";
-for (my $refused = 0;; select undef, undef, undef, 0.1) {
-    if (my $server = IO::Socket::INET->new(PeerAddr => "db:7", Timeout => 1)) {
+$SIG{ALRM} = sub {};
+my $ECONNREFUSED = 111;
+for (my $refused = 0;; select undef, undef, undef, 0.5) {
+    alarm 1;
+    my $server = dial("db");
+    my $error = $! + 0;
+    alarm 0;
+    if ($server) {
         $refused = 0;
-        print $server "ping\n";
+        put $server, "ping\n";
         print "\@reached served\n" if <$server>;
-    } elsif ($!{ECONNREFUSED} && ++$refused == $ARGV[0]) {
+    } elsif ($error == $ECONNREFUSED && ++$refused == $ARGV[0]) {
         print "\@fail patient\n";
     }
 }
@@ -65,13 +70,13 @@ class Everyday(RunTest):
     def test_a_server_that_cannot_start_after_a_clean_stop_fails(self):
         self.write("piccolo.toml", """[node.n]
 run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sleep 0.5; done'''""")
-        self.expect(3, seeds(12), "failed `n keeps running`")
+        self.expect(3, [*seeds(12), "--max-failures", "1"], "failed `n keeps running`")
         for without in ("all,-stop", "all,-crash"):
             self.expect(0, [*seeds(12), "--faults", without])
 
     def test_an_outage_outlasts_the_retries_of_a_client(self):
-        self.pair(refusals=100)
-        self.expect(1, seeds(16), "failed `patient`")
+        self.pair(refusals=21)
+        self.expect(1, [*seeds(16), "--max-failures", "1"], "failed `patient`")
         self.expect(0, [*seeds(16), "--duration", "12s"])
 
     def test_a_campaign_says_which_kinds_it_has_tried(self):
@@ -87,10 +92,11 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
 
     def test_a_trusted_node_gets_no_theme_of_lost_data(self):
         self.pair(keys="trusted = true")
-        themes = {re.search(r"theme: (.*)", self.log_of(seed))[1] for seed in range(1, 20)}
+        logs = [self.log_of(seed) for seed in range(1, 20)]
+        themes = {re.search(r"theme: (.*)", log)[1] for log in logs}
         self.assertGreaterEqual(themes, {"deployments", "connections", "long outage", "one kind"})
         self.assertFalse(themes & {"blackouts", "restarts", "disk errors"})
-        self.assertEqual(set(re.findall(r"side theme: (.*)", "".join(map(self.log_of, range(1, 8))))), {"connections"})
+        self.assertEqual(set(re.findall(r"side theme: (.*)", "".join(logs[:7]))), {"connections"})
 
     def test_a_single_node_has_side_themes_instead_of_failovers(self):
         self.pair()

@@ -8,7 +8,7 @@ import subprocess
 
 import support
 from support import main, piccolo
-from workspace import CALM, FEW, IDLE, RunTest
+from workspace import BUSY_LIMIT, CALM, FEW, IDLE, RunTest
 
 SUBJECT = os.environ["SUBJECT"]
 # Two bugs: a restart in the first second, and the third start.
@@ -115,7 +115,7 @@ class Output(RunTest):
     def test_so_has_a_hang(self):
         # The loop counts. One that changes nothing is recognised sooner or later, and then virtual time goes on.
         self.write("node", "#!/bin/sh\nsleep 0.5; echo spinning; exec awk 'BEGIN { while (1) i++ }'\n")
-        self.expect(3, ["--node", "a=./node", *CALM, "--seeds", "1..1", "--seed-patience", "3s"],
+        self.expect(3, ["--node", "a=./node", *CALM, "--seeds", "1..1", "--seed-patience", BUSY_LIMIT],
                     "failed `hang` at 0.5", "in process a on host a", "spinning\n")
 
     def test_sigterm_ends_a_busy_seed_without_a_worker(self):

@@ -4,7 +4,17 @@ import re
 from pathlib import Path
 
 from attempts_test import AttemptsTest
+from perl_sockets import SOCKETS
 from support import main
+
+STEADY_CLIENT = SOCKETS + r"""
+$SIG{PIPE} = "IGNORE";
+while (sleep 1) {
+    my $s = dial("web") or next;
+    put $s, "GET / HTTP/1.1\r\n\r\n";
+    <$s>;
+}
+"""
 
 
 def seeds(count, faults="all"):
@@ -14,7 +24,9 @@ def seeds(count, faults="all"):
 class Families(AttemptsTest):
     def setUp(self):
         super().setUp()
-        self.project(self.node("web", "200"), "timeout 1 perl client.pl /")
+        # The client keeps running, so that a seed does not pay for starting it every second.
+        self.project(self.node("web", "200", ""), "perl steady.pl", "")
+        self.write("steady.pl", STEADY_CLIENT)
 
     def injected(self, faults):
         return {kind for kind, count in self.result(0, seeds(25, faults))["faults"].items() if count["injected"]} - {"preempt"}
@@ -53,7 +65,7 @@ class Families(AttemptsTest):
 class Moves(AttemptsTest):
     def call(self, address):
         loop = 'echo @begin call $((++n)); until timeout 1 bash -c "exec 3<>/dev/tcp/$to/80"; do sleep 1; done; echo @end call $n'
-        self.write("calls.sh", f"to={address}; while sleep 0.3; do {loop}; done")
+        self.write("calls.sh", f"to={address}; while sleep 1; do {loop}; done")
         self.project(self.node("web", "200"), "bash calls.sh", "")
 
     def test_they_expose_a_caller_that_keeps_an_address(self):
@@ -65,7 +77,7 @@ class Moves(AttemptsTest):
     def test_only_with_kills_they_can_be_abrupt(self):
         self.call("web")
         for faults, expected in (("moves", False), ("moves,kills", True)):
-            logs = [self.expect(0, ["replay", str(seed), "--faults", faults]) for seed in range(1, 17)]
+            logs = (self.expect(0, ["replay", str(seed), "--faults", faults]) for seed in range(1, 17))
             self.assertEqual(any("fault: move web to a new address abruptly" in log for log in logs), expected, faults)
 
     def test_a_server_that_is_called_by_its_address_stays(self):
@@ -79,7 +91,7 @@ class Causes(AttemptsTest):
     def two_bugs(self, top=""):
         """One needs any restart, and the other a step of the clock."""
         self.write("node.sh", 'exec 3>>log; echo >&3; mkdir seen || echo @fail state: restarted\n'
-                   'while a=$EPOCHSECONDS; sleep 0.2; do ((EPOCHSECONDS >= a)) || echo @fail state: went back; done')
+                   'while a=$EPOCHSECONDS; sleep 0.5; do ((EPOCHSECONDS >= a)) || echo @fail state: went back; done')
         self.write("piccolo.toml", f'duration = "4s"\n{top}\n[node.a]\nrun = "exec bash node.sh"\nchecks = true\n')
 
     def test_they_are_shown_apart_and_the_most_ordinary_first(self):

@@ -4,10 +4,18 @@ import re
 import tomllib
 from pathlib import Path
 
+from perl_sockets import SOCKETS
 from support import main
 from workspace import RunTest
 
-SEEDS = ["--seeds", "1..20", "--shard", "none", "--duration", "2s"]
+SEEDS = ["--seeds", "1..20", "--shard", "none", "--check", "none", "--duration", "2s"]
+SERVER = SOCKETS + r"""
+$SIG{PIPE} = "IGNORE";
+my $listener = listener();
+while (1) { accept my $peer, $listener or sleep(1), next; put $peer, "pong\n" }
+"""
+PING = "bash -c 'read </dev/tcp/%s/80'"
+LOCAL_PING = PING % "127.0.0.1"
 CLIENT = """n=0
 while sleep 0.5; do
   echo @begin calls ping-$((n += 1))
@@ -19,9 +27,10 @@ done
 
 class LostHosts(RunTest):
     def describe(self, servers, keys="may_lose = 1", top="", rest=""):
-        self.write("client.sh", CLIENT % " || ".join(f"timeout 1 redis-cli -e -h {each} PING" for each in servers))
-        self.write("piccolo.toml", f'{top}\n[node.n]\ncount = 3\nrun = "redis-server --protected-mode no --save \'\'"\n'
-                   f'ready = "redis-cli -e PING"\n{keys}\n[client.app]\nrun = "sh client.sh"\n{rest}\n')
+        self.write("client.sh", CLIENT % " || ".join(f"timeout 1 {PING % each}" for each in servers))
+        self.write("server.pl", SERVER)
+        self.write("piccolo.toml", f'recovery_timeout = "10s"\n{top}\n[node.n]\ncount = 3\nrun = "perl server.pl"\n'
+                   f'ready = "{LOCAL_PING}"\n{keys}\n[client.app]\nrun = "sh client.sh"\n{rest}\n')
 
     def losses(self, *words):
         logs = [self.expect(0, ["replay", str(seed), "--duration", "1s", "--verbose", *words]) for seed in range(1, 13)]
@@ -42,8 +51,8 @@ class LostHosts(RunTest):
         self.expect(0, SEEDS, "all 20 seeds passed")
 
     def test_a_client_that_fails_over_passes(self):
-        self.describe(["n1", "n2"], top='final = "redis-cli -e PING"\nfinal_on = "n3"',
-                      rest='[client.beside]\non = "n"\nrun = "redis-cli -e PING"\nmust_succeed = true')
+        self.describe(["n1", "n2"], top=f'final = "{LOCAL_PING}"\nfinal_on = "n3"',
+                      rest=f'[client.beside]\non = "n"\nrun = "{LOCAL_PING}"\nmust_succeed = true')
         self.expect(0, SEEDS, "all 20 seeds passed")
 
     def test_some_seeds_lose_up_to_that_many(self):

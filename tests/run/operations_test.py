@@ -9,6 +9,7 @@ from workspace import RunTest
 
 REPLAY = ["replay", "1", "--duration", "20s"]
 SEEDS = ["--seeds", "1..10", "--shard", "none"]
+UNTIL_A_FAILURE = ["--seeds", "1..100", "--shard", "none", "--check", "none", "--max-failures", "1"]
 
 
 def times_of(log, text):
@@ -76,9 +77,9 @@ class Stop(RunTest):
 
     def test_a_server_that_cannot_start_after_a_clean_stop_is_found(self):
         self.write("piccolo.toml", """[node.n]
-run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sleep 0.1; done'''""")
+run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sleep 0.5; done'''""")
         self.expect(0, [*REPLAY, "--fault", "2s kill n, restart in 1s"])
-        self.expect(3, [*SEEDS, "--faults", "stop"], "failed `n keeps running`")
+        self.expect(3, [*UNTIL_A_FAILURE, "--faults", "stop"], "failed `n keeps running`")
         self.expect(0, ["shrink", "1", "--faults", "stop", "-o", "repro.toml"])
         self.assertRegex(faults_of_repro(), r"\A\S+ stop n, restart in \S+\Z")
 
@@ -95,14 +96,15 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
 
 class Actions(RunTest):
     def test_they_run_on_the_host_of_their_node_and_are_shrunk(self):
-        self.write("piccolo.toml", """[node.n]
+        self.write("piccolo.toml", """duration = "4s"
+[node.n]
 count = 2
-run = "until test -e $PICCOLO_HOST.bad; do sleep 0.1; done; echo broken; sleep 999"
+run = "until test -e $PICCOLO_HOST.bad; do sleep 0.5; done; echo broken; sleep 999"
 never_prints = "broken"
 actions = ["true", "touch $PICCOLO_HOST.bad"]""")
         self.expect(0, [*SEEDS, "--faults-max", "action=0", "--faults", "pause"])
         self.expect(0, [*SEEDS, "--faults", "none"])
-        seed = re.search(r"seed (\d+) failed", self.expect(1, SEEDS, "failed `never_prints`"))[1]
+        seed = re.search(r"seed (\d+) failed", self.expect(1, UNTIL_A_FAILURE, "failed `never_prints`"))[1]
         self.expect(0, ["shrink", seed, "-o", "repro.toml"])
         self.assertRegex(faults_of_repro(), r"\A\S+ run action #2 of n\d\Z")
         Path("piccolo.toml").unlink()

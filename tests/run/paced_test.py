@@ -29,7 +29,7 @@ class SuiteTest(RunTest):
 class Pacing(SuiteTest):
     def test_a_late_case_fails_replays_and_shrinks_to_one_fault(self):
         self.describe(PLAIN * 24 + ["retrying"] + PLAIN * 5)
-        failure = self.result(1, ["--seeds", "1..9", "--shard", "none", "--max-failures", "1"])["failures"][0]["examples"][0]
+        failure = self.result(1, [*seeds(9), "--max-failures", "1"])["failures"][0]["examples"][0]
         self.assertEqual((failure["invariant"], failure["theme"]), ("retrying25", "paced"))
         self.assertLess(len(failure["replay"].partition(" replay ")[2]), 30)
         seed = str(failure["seed"])
@@ -68,6 +68,8 @@ class Pacing(SuiteTest):
         self.assertIn("theme: paced", only_holds)
         self.assertEqual(set(re.findall(r"fault: (\w+).* request of db", only_holds)), {"hold", "ended"})
         self.assertLessEqual(self.result(0, ["replay", "1", "--faults-max", "hup=2"])["faults"]["hup"]["injected"], 2)
+        self.describe(PLAIN)
+        self.assertIn("theme: paced", self.log(1))
         for words in (["--duration", "2s"], ["--fault", "1s isolate db for 1s"], ["--faults", "pause"]):
             with self.subTest(words):
                 self.assertNotIn("paced", self.log(1, *words))
@@ -90,7 +92,7 @@ class Cases(SuiteTest):
         self.describe(["offline"] + PLAIN * 10 + ["offline"] + PLAIN * 10 + ["offline"])
         line = "cases of `tests`: 20 of 23 met a fault; these never did: `offline1`, `offline12`, `offline23`\n"
         for shard in "12":
-            self.expect(0, ["--seeds", "1..4", "--shard", f"{shard}/2", "--jsonl", shard])
+            self.expect(0, ["--seeds", "1..4", "--shard", f"{shard}/2", "--check-determinism", "none", "--jsonl", shard])
         self.expect(0, ["merge", "1", "2"], line)
 
     def test_a_fault_counts_for_the_case_that_it_hit(self):

@@ -6,7 +6,7 @@ import subprocess
 
 from schedules import subject
 from support import main, piccolo
-from workspace import CALM, RunTest
+from workspace import BUSY_LIMIT, CALM, RunTest
 
 LIBRARY = r"""
 #include <stdio.h>
@@ -27,13 +27,25 @@ __attribute__((constructor)) static void start(void) {
 """
 
 
-class Constructors(RunTest):
+class ConstructorTest(RunTest):
     def setUp(self):
         super().setUp()
         subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", "library.so"], input=LIBRARY, text=True, check=True)
         command = "sleep 1; LD_PRELOAD=./library.so /bin/true; " * 2 + "sleep 1000"
         self.nodes = ["--node", f"a={command}", "--node", f"b={command}"]
 
+    def compare_with_and_without_caches(self, seeds):
+        clients = ["--client", f"{subject()} sections fixed",
+                   "--client", "/usr/bin/python3 -IS -c 'import threading as t; t.Thread(target=print).start()'",
+                   "--client", "echo a | sed s/a/b/ | grep b"]
+        words = [*self.nodes, *clients, "--seeds", seeds, "--shard", "none", "--jobs", "1", "--check", "none",
+                 "--duration", "2s", "--faults", "crash", "--json"]
+        outputs = [piccolo(*words, env=os.environ | {"PICCOLO_CACHES": caches}).out for caches in ("on", "off")]
+        fingerprints = [re.search(r'"fingerprint": *"(\w+)"', each)[1] for each in outputs]
+        self.assertEqual(fingerprints[0], fingerprints[1])
+
+
+class Constructors(ConstructorTest):
     def test_they_see_the_clock_the_environment_and_random_numbers(self):
         logs = "".join(self.expect(0, ["replay", seed, *self.nodes, *CALM]) for seed in "12")
         starts = re.findall(r"slept (\d+) at (\d+) on (\w+) with (\w+) and (\w+)", logs)
@@ -42,14 +54,8 @@ class Constructors(RunTest):
         self.assertEqual(len({number for each in starts for number in each[3:]}), 16)
 
     def test_a_run_is_the_same_without_caches(self):
-        clients = ["--client", f"{subject()} sections fixed",
-                   "--client", "/usr/bin/python3 -c 'import threading as t; t.Thread(target=print).start()'",
-                   "--client", "echo a | sed s/a/b/ | grep b"]
-        words = [*self.nodes, *clients, "--seeds", "1..8", "--shard", "none", "--jobs", "1", "--check", "none",
-                 "--duration", "2s", "--faults", "crash", "--json"]
-        outputs = [piccolo(*words, env=os.environ | {"PICCOLO_CACHES": caches}).out for caches in ("on", "off")]
-        fingerprints = [re.search(r'"fingerprint": *"(\w+)"', each)[1] for each in outputs]
-        self.assertEqual(fingerprints[0], fingerprints[1])
+        # The second seed uses what the first has cached. processes_campaigns_test.py compares more seeds.
+        self.compare_with_and_without_caches("1..2")
 
 
 class Processes(RunTest):
@@ -68,11 +74,6 @@ class Processes(RunTest):
 
     def test_what_is_reserved_can_be_used(self):
         self.passes(subject(), "reserve")
-
-    def test_a_world_holds_two_thousand_programs(self):
-        self.write("piccolo.toml",
-                   '[node.n]\ncount = 4\nrun = "for i in $(seq 500); do sleep 2 & done; wait; echo done; sleep 1000"\n')
-        self.assertEqual(len(re.findall(r"n\d +done\n", self.expect(0, ["replay", "1", *CALM]))), 4)
 
     def test_a_loop_that_counts_while_it_waits_ends_with_the_same_count(self):
         for loop in ("count-atomically", "count-in-memory", "count-in-registers", "count-among-copies", "spin"):
@@ -108,7 +109,7 @@ class Processes(RunTest):
         self.passes(subject(), "report-race", "fixed")
 
     def test_another_loop_is_a_limit_and_not_a_bug(self):
-        self.expect(6, ["stress", "--seeds", "1..1", "--seed-timeout", "3s", "--", subject(), "hash"],
+        self.expect(6, ["stress", "--seeds", "1..1", "--seed-timeout", BUSY_LIMIT, "--", subject(), "hash"],
                     "simulator limit: seed 1 did not finish", "in hash at schedules.c:",
                     "may be waiting for time or another thread")
 

@@ -36,7 +36,7 @@ class Outages(AttemptsTest):
     def test_it_does_not_excuse_another_case(self):
         forgetful = '$path eq "/d" && $n == 1 ? 404 : 200'
         self.suite(forgetful)
-        self.seed(1, RESTART, "failed `get /d`", "GET /d => 404", more=["--out", "found", "--no-bundle"])
+        self.seed(1, RESTART, "failed `get /d`", "GET /d => 404", more=["--duration", "4s", "--out", "found", "--no-bundle"])
         self.expect(1, ["replay", str(*Path("found").glob("*/repro.toml"))], "failed `get /d`")
         self.suite(forgetful, outages="")
         self.seed(0, RESTART, "get /d: FAILED: /d", "note: the messages of tests were not judged", more=["--strict"])
@@ -141,7 +141,7 @@ class Drains(AttemptsTest):
         self.seed(0, [self.STOP], "check `web drains`: evaluated 1 time", more=["--strict"])
 
     def test_a_campaign_that_never_tests_it_says_so(self):
-        words = ["--seeds", "1..12", "--shard", "none", "--faults", "deploys", "--strict"]
+        words = ["--seeds", "1..12", "--shard", "none", "--check", "none", "--faults", "deploys", "--strict"]
         self.service("200", command="bash -c 'exec 3<>/dev/tcp/web/80'")
         self.expect(6, words, "its `drains` was not tested")
         self.service("$SIG{TERM} = sub { alarm 1 }; sleep 1; 200")

@@ -19,6 +19,8 @@ os.environ["XDG_CACHE_HOME"] = _CACHE.name
 IDLE = ["--node", "a=sleep 1000"]
 CALM = ["--faults", "none", "--duration", "3s"]
 FEW = ["--seeds", "1..3", "--shard", "none"]
+# The CPU time after which a busy loop is given up. The program must reach its loop first, which takes longer with a sanitizer.
+BUSY_LIMIT = "3s" if os.environ.get("PICCOLO_SANITIZE") else "1s"
 
 # ASan needs terabytes of addresses, and UBSan opens pipes to check pointers.
 needs_plain_build = unittest.skipIf(os.environ.get("PICCOLO_SANITIZE"), "a sanitizer needs more memory, descriptors or time")
