@@ -19,6 +19,7 @@ Task<void> echo_node(Env& env, PeerOptions options) {
   NodeConfig config;
   config.discovery = options.discovery;
   config.groups = options.groups;
+  config.timing = options.timing;
   co_await run_node(env, config);
 }
 
@@ -45,8 +46,11 @@ Task<void> rpc_node(Env& env, PeerOptions options) {
 // The group `all` has n2 as its only member.
 class Cluster final : public Observer {
  public:
-  Cluster(Node node, std::vector<HostPort> hosts, std::vector<HostPort> groups = {}) {
+  Cluster(Node node, std::vector<HostPort> hosts, std::vector<HostPort> groups = {},
+          Duration hold = TimingConfig().hold) {
     PeerOptions listening(7000, {});
+    listening.timing.hold = hold;
+    listening.timing.idle_timeout += hold;
     listening.discovery.bind_host = "::";
     PeerOptions calling = listening;
     calling.discovery.hosts = std::move(hosts);
@@ -184,6 +188,27 @@ TEST_CASE("a name that has only one family is connected at once if no entry has 
     cluster.run_for(1s);
     CHECK(cluster.to(1).open == 1);
     CHECK(cluster.to(2).open == 1);
+  });
+}
+
+TEST_CASE(
+    "a long connection of a name only holds up other machines while its answers are partial") {
+  for_all([](Node node, What what) {
+    for (const Duration lasts : {Duration(10s), Duration(1h)}) {
+      Cluster cluster(node, {{"n2", 7000}, missing_address(what, 2), missing_address(what, 3)}, {},
+                      10min);
+      cluster.trouble(what, lasts);
+      // The addresses are refused, so the name connects first.
+      InjectedFault refusal = cluster.world.inject(Refuse{1});
+      cluster.world.inject(Refuse{2}).heal_at(TimePoint(5s));
+      cluster.run_for(WorldOptions().resolve_latency - 1us);
+      refusal.heal();
+      cluster.run_for(std::min(lasts, Duration(1min)) + 5s);
+      CHECK(cluster.to(2).open == 1);
+      if (lasts == 1h) continue;
+      cluster.run_for(3min);
+      CHECK(cluster.to(1).most == 1);
+    }
   });
 }
 

@@ -1,51 +1,50 @@
 #include "piccolo/core/detail/family_claims.hpp"
 
-#include "piccolo/core/detail/name_watch.hpp"
+#include <algorithm>
 
 namespace piccolo::detail {
 
-FamilyClaims::Claim::Claim(FamilyClaims& owner, Key key) : owner_(&owner), key_(std::move(key)) {
-  owner.keys_.insert(key_);
-}
-
 FamilyClaims::Claim::~Claim() {
-  if (owner_ != nullptr) owner_->keys_.erase(owner_->keys_.find(key_));
+  if (owner_ != nullptr) owner_->entries_.erase(entry_);
 }
 
 FamilyClaims::Claim FamilyClaims::claim_only(Address::Family family, std::uint16_t port) {
-  return {*this, Key{family, port, {}}};
+  return {*this, entries_.emplace(Key{family, port, false}, std::nullopt)};
 }
 
-FamilyClaims::Claim FamilyClaims::claim_unknown(Address::Family family, const HostPort& name) {
-  Key key{family, name.port, name.host};
-  if (keys_.contains(Key{family, name.port, {}}) && !absent_.contains(key)) return {};
-  return {*this, std::move(key)};
+FamilyClaims::Claim FamilyClaims::claim_unknown(Address::Family family, const HostPort& name,
+                                                TimePoint until) {
+  if (entries_.contains(Key{family, name.port, false})) return {};
+  return {*this, entries_.emplace(Key{family, name.port, true}, Doubt{name, until, std::nullopt})};
 }
 
-std::vector<HostPort> FamilyClaims::names_in_doubt(Address::Family family,
-                                                   std::uint16_t port) const {
+std::vector<HostPort> FamilyClaims::names_in_doubt(Address::Family family, std::uint16_t port,
+                                                   TimePoint now) const {
   std::vector<HostPort> names;
-  for (auto key = keys_.upper_bound(Key{family, port, {}});
-       key != keys_.end() && key->family == family && key->port == port; ++key) {
-    if (!absent_.contains(*key)) names.emplace_back(key->name, port);
+  for (auto [each, end] = entries_.equal_range(Key{family, port, true}); each != end; ++each) {
+    const std::optional<Doubt>& doubt = each->second;
+    if (doubt && !doubt->addresses && now < doubt->until) names.push_back(doubt->name);
   }
   return names;
 }
 
-Task<bool> FamilyClaims::confirm_absence(Env& env, const TimingConfig& timing, HostPort name,
-                                         Address::Family family) {
-  const Answer part = co_await look_up_family(env, name, timing, family);
-  if (part ? has_family(*part, family) : part.error() != Errc::host_not_found) co_return false;
-  // The name server may have denied the whole name for a moment, which says nothing about a family.
-  const Answer whole = co_await look_up(env, name, timing);
-  if (!whole || has_family(*whole, family)) co_return false;
-  absent_.insert(Key{family, name.port, name.host});
-  co_return true;
+void FamilyClaims::settle(Address::Family family, const HostPort& name,
+                          const std::vector<Endpoint>& addresses) {
+  for (auto [each, end] = entries_.equal_range(Key{family, name.port, true}); each != end; ++each) {
+    std::optional<Doubt>& doubt = each->second;
+    if (doubt && doubt->name == name) doubt->addresses = addresses;
+  }
 }
 
-void FamilyClaims::forget(const HostPort& name) noexcept {
-  std::erase_if(absent_,
-                [&name](const Key& key) { return key.name == name.host && key.port == name.port; });
+bool FamilyClaims::is_taken(const Endpoint& address) const noexcept {
+  const Endpoint canonical = address.canonical();
+  const auto [first, end] =
+      entries_.equal_range(Key{canonical.address.family(), canonical.port, true});
+  return std::any_of(first, end, [&canonical](const Entry& each) {
+    const std::optional<Doubt>& doubt = each.second;
+    return doubt && doubt->addresses &&
+           std::ranges::count(*doubt->addresses, canonical, &Endpoint::canonical) > 0;
+  });
 }
 
 }  // namespace piccolo::detail

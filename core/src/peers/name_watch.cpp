@@ -27,10 +27,20 @@ Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing)
                       env.network.resolve(name.host, name.port));
 }
 
-Task<Answer> look_up_family(Env& env, const HostPort& name, const TimingConfig& timing,
-                            Address::Family family) {
-  return with_timeout(env.clock, std::max(timing.connect_timeout, lookup_time_max),
-                      env.network.resolve_family(name.host, name.port, family));
+Task<std::optional<std::vector<Endpoint>>> look_up_family(Env& env, HostPort name,
+                                                          const TimingConfig& timing,
+                                                          Address::Family family) {
+  Answer found = co_await with_timeout(env.clock, std::max(timing.connect_timeout, lookup_time_max),
+                                       env.network.resolve_family(name.host, name.port, family));
+  // The name server may be denying the whole name for a moment, which says nothing about a family.
+  if (!found && found.error() == Errc::host_not_found) {
+    found = co_await look_up(env, name, timing);
+  }
+  if (!found) co_return std::nullopt;
+  std::erase_if(*found, [family](const Endpoint& each) {
+    return each.address.canonical().family() != family;
+  });
+  co_return *std::move(found);
 }
 
 bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept {
@@ -90,7 +100,11 @@ void FamilyWatch::add(const std::vector<Endpoint>& answer, TimePoint now) {
 }
 
 std::optional<Address::Family> FamilyWatch::missing(TimePoint now) const noexcept {
-  return now - since_ < partial_time_min ? lacked_ : std::nullopt;
+  return now < missing_until() ? lacked_ : std::nullopt;
+}
+
+TimePoint FamilyWatch::missing_until() const noexcept {
+  return saturating_add(since_, partial_time_min);
 }
 
 Duration FamilyWatch::pause(TimePoint now) const noexcept {

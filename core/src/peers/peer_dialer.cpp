@@ -8,6 +8,15 @@
 #include "piccolo/core/yield.hpp"
 
 namespace piccolo::detail {
+namespace {
+
+std::optional<Address::Family> only_family(const std::vector<Endpoint>& addresses) noexcept {
+  const bool has_v4 = has_family(addresses, Address::Family::v4);
+  if (has_v4 == has_family(addresses, Address::Family::v6)) return std::nullopt;
+  return has_v4 ? Address::Family::v4 : Address::Family::v6;
+}
+
+}  // namespace
 
 Task<Result<Endpoint>> resolve_bind_host(Env& env, const DiscoveryConfig& config) {
   auto found = co_await env.network.resolve(config.bind_host, config.bind_port);
@@ -86,35 +95,42 @@ void PeerDialer::release() noexcept {
   doubt_.reset();
 }
 
-// The names of other entries that may stand for these addresses, if all have one family.
+// The names of other entries that may stand for these addresses.
 std::vector<HostPort> PeerDialer::names_in_doubt(const std::vector<Endpoint>& addresses) const {
-  const bool has_v4 = has_family(addresses, Address::Family::v4);
-  if (has_v4 == has_family(addresses, Address::Family::v6)) return {};
-  return table_.families().names_in_doubt(has_v4 ? Address::Family::v4 : Address::Family::v6,
-                                          host_.port);
+  const std::optional<Address::Family> family = only_family(addresses);
+  if (!family) return {};
+  return table_.families().names_in_doubt(*family, host_.port, env_.clock.now());
 }
 
 // Only an entry that is held up makes these lookups, so that a list with one family needs none.
-Task<bool> PeerDialer::dispel_doubts(std::vector<Endpoint> addresses) {
-  const bool has_v4 = has_family(addresses, Address::Family::v4);
-  const Address::Family own = has_v4 ? Address::Family::v4 : Address::Family::v6;
+Task<std::optional<PeerDialer::Attempt>> PeerDialer::claim_after_asking(
+    std::vector<Endpoint> addresses) {
+  const Address::Family own = addresses.front().address.canonical().family();
   for (const HostPort& name : names_in_doubt(addresses)) {
-    const bool is_absent = co_await table_.families().confirm_absence(env_, timing_, name, own);
-    if (!is_absent) co_return false;
+    const auto found = co_await look_up_family(env_, name, timing_, own);
+    if (!found) co_return Attempt::in_doubt;
+    table_.families().settle(own, name, *found);
   }
-  const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
-  if (!missing) co_return true;
-  co_return co_await table_.families().confirm_absence(env_, timing_, host_, *missing);
+  if (const auto missing = families_.missing(env_.clock.now())) {
+    const auto found = co_await look_up_family(env_, host_, timing_, *missing);
+    if (!found) co_return claim(addresses);
+    addresses.insert(addresses.end(), found->begin(), found->end());
+    if (any_is_self(addresses)) co_return Attempt::is_self;
+  }
+  co_return claim(addresses, Completeness::certain);
 }
 
-std::optional<PeerDialer::Attempt> PeerDialer::claim(const std::vector<Endpoint>& addresses) {
+std::optional<PeerDialer::Attempt> PeerDialer::claim(const std::vector<Endpoint>& addresses,
+                                                     Completeness completeness) {
   release();
+  const auto is_taken = [this](const Endpoint& each) { return table_.families().is_taken(each); };
   PeerTable::Claim known = table_.claim(addresses);
-  if (!known) return Attempt::claimed;
+  if (!known || std::ranges::any_of(addresses, is_taken)) return Attempt::claimed;
   if (!names_in_doubt(addresses).empty()) return Attempt::in_doubt;
   const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
-  if (missing && !has_family(addresses, *missing)) {
-    FamilyClaims::Claim unknown = table_.families().claim_unknown(*missing, host_);
+  if (completeness == Completeness::unknown && missing && !has_family(addresses, *missing)) {
+    FamilyClaims::Claim unknown =
+        table_.families().claim_unknown(*missing, host_, families_.missing_until());
     if (!unknown) return Attempt::in_doubt;
     doubt_.emplace(std::move(unknown));
   }
@@ -133,10 +149,6 @@ bool PeerDialer::renew_claim(const std::vector<Endpoint>& answer, const Endpoint
   return static_cast<bool>(table_.claim(others));
 }
 
-void PeerDialer::drop_expired_doubt() noexcept {
-  if (!families_.missing(env_.clock.now())) doubt_.reset();
-}
-
 // Tries the addresses of the host in turn until one answers.
 Task<PeerDialer::Attempt> PeerDialer::try_host() {
   has_met_self_ = false;
@@ -153,8 +165,7 @@ Task<PeerDialer::Attempt> PeerDialer::try_host() {
   if (any_is_self(known)) co_return Attempt::is_self;
   std::optional<Attempt> refusal = claim(known);
   if (refusal == Attempt::in_doubt) {
-    const bool is_dispelled = co_await dispel_doubts(known);
-    if (is_dispelled) refusal = claim(known);
+    refusal = co_await claim_after_asking(known);
   }
   if (refusal) co_return *refusal;
   resolved(*targets);

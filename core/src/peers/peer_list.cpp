@@ -160,9 +160,11 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
         const Result<void> ended = co_await end_members(group, members);
         if (!ended) co_return;
       }
-      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group));
+      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group,
+                                                                        families.missing_until()));
       if (!is_accepted) {
-        is_accepted = co_await claims_.confirm_absence(env_, timing_, group, preferred);
+        const auto left_out = co_await look_up_family(env_, group, timing_, preferred);
+        is_accepted = left_out && left_out->empty();
       }
       if (is_accepted) replace_members(group, members, std::move(next));
     }

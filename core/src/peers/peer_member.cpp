@@ -91,10 +91,7 @@ Task<std::string_view> PeerMember::until_moved() {
     const NameWatch::Verdict verdict =
         watch.judge(found, remote.address.family(), true, env_.clock.now());
     if (verdict == NameWatch::Verdict::gone) co_return "its name no longer exists";
-    if (verdict == NameWatch::Verdict::uncertain) {
-      drop_expired_doubt();
-      continue;
-    }
+    if (verdict == NameWatch::Verdict::uncertain) continue;
     if (std::ranges::count(*found, remote, &Endpoint::canonical) == 0)
       co_return "its name has another address now";
     if (!renew_claim(*found, remote)) co_return "it is connected under another name";

@@ -19,8 +19,11 @@ using Answer = Result<std::vector<Endpoint>>;
 
 // A late answer counts like any other, so this lets the resolver try all its name servers.
 Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing);
-Task<Answer> look_up_family(Env& env, const HostPort& name, const TimingConfig& timing,
-                            Address::Family family);
+// The name's addresses of a family that an answer has lacked. The list is empty if the name really
+// has none, and there is no list if the name server cannot tell.
+Task<std::optional<std::vector<Endpoint>>> look_up_family(Env& env, HostPort name,
+                                                          const TimingConfig& timing,
+                                                          Address::Family family);
 
 bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept;
 
@@ -68,6 +71,7 @@ class FamilyWatch {
   const std::vector<Endpoint>& addresses() const noexcept { return addresses_; }
   // The family that the latest answer lacks, unless the answers have lacked it for a minute.
   std::optional<Address::Family> missing(TimePoint now) const noexcept;
+  TimePoint missing_until() const noexcept;
   // The time until the next lookup. It is at most a minute while a family is `missing`.
   Duration pause(TimePoint now) const noexcept;
 

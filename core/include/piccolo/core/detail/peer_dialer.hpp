@@ -24,7 +24,7 @@ class PeerDialer {
         families_(lookup_interval),
         self_(self),
         table_(table) {}
-  virtual ~PeerDialer() { table_.families().forget(host_); }
+  virtual ~PeerDialer() = default;
   PeerDialer(const PeerDialer&) = delete;
   PeerDialer& operator=(const PeerDialer&) = delete;
 
@@ -47,8 +47,6 @@ class PeerDialer {
   // Updates the claim from a new answer, while the host is connected at `remote`. Returns false if
   // the answer shows that another entry has reached the same peer through the other family.
   bool renew_claim(const std::vector<Endpoint>& answer, const Endpoint& remote);
-  // Lets other entries connect once they have waited long enough for a complete answer.
-  void drop_expired_doubt() noexcept;
 
   Env& env_;
   const HostPort host_;
@@ -67,15 +65,19 @@ class PeerDialer {
     in_doubt,   // another task may be, but a partial DNS answer does not show it
   };
 
+  // Whether a list of addresses with one family is all that the host has.
+  enum class Completeness : std::uint8_t { unknown, certain };
+
   Task<Attempt> try_host();
   Task<Result<void>> connect_and_use(Endpoint target);
   bool any_is_self(std::span<const Endpoint> targets);
   // Replaces the claim. If that is not possible, it claims nothing and returns the reason.
-  std::optional<Attempt> claim(const std::vector<Endpoint>& addresses);
+  std::optional<Attempt> claim(const std::vector<Endpoint>& addresses,
+                               Completeness completeness = Completeness::unknown);
+  // The same, after asking the name server for the families that answers have lacked.
+  Task<std::optional<Attempt>> claim_after_asking(std::vector<Endpoint> addresses);
   void release() noexcept;
   std::vector<HostPort> names_in_doubt(const std::vector<Endpoint>& addresses) const;
-  // Returns true if the name server confirms that no answer was partial.
-  Task<bool> dispel_doubts(std::vector<Endpoint> addresses);
 
   const Self& self_;
   PeerTable& table_;
