@@ -3,7 +3,7 @@
 # The long tests of other toolchains. Each has a preset of its name. Its packages keep their versions until `./dev clean`.
 # A skip fails them as in CI. `dev` reads this file.
 
-framework=(core config os net_sim net_real service sim)
+framework=(core config os net_sim net_real service web sim)
 
 fingerprint() { "$@" --shard none --check none --json | grep -o '"fingerprint": *"[0-9a-f]*"'; }
 

@@ -86,8 +86,13 @@ if(TARGET piccolo_posix)
   compat_release(1082bb4c cluster)
   compat_test("the bytes of RPC streams, metrics and SIGHUP" rpc_streams_test.py $<TARGET_FILE:compat_1082bb4c_cluster>)
 
-  # Only the corpus builds bridge.cpp and options.cpp of a9fb6d2e, against an installed package.
   compat_release(a9fb6d2e)
+  compat_program(compat_a9fb6d2e_options a9fb6d2e/options.cpp piccolo::config)
+  compat_program(compat_a9fb6d2e_bridge a9fb6d2e/bridge.cpp piccolo::asio piccolo::net_real)
+  set_target_properties(compat_a9fb6d2e_bridge PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # the bridge comes first
+  foreach(name IN ITEMS options bridge)
+    piccolo_command_test("compat:the program ${name} of a9fb6d2e" COMMAND compat_a9fb6d2e_${name} EXIT_CODE 0 OUTPUT "^")
+  endforeach()
   compat_test("the verdicts of a9fb6d2e on JUnit files and lost nodes" list_test.py a9fb6d2e verdicts.txt
     piccolo=$<TARGET_FILE:piccolo> piccolo-run=$<TARGET_FILE:piccolo-run>)
   compat_program(compat_a9fb6d2e_service a9fb6d2e/service.cpp piccolo::rpc piccolo::tls piccolo::sim piccolo::net_real)

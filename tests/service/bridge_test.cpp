@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/redirect_error.hpp>
+#include <boost/asio/ssl.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
@@ -24,6 +25,32 @@ using namespace piccolo::service_test;
 namespace websocket = boost::beast::websocket;
 using asio::use_awaitable;
 using boost::system::error_code;
+
+// tests/web has HTTPS and WebSockets over such streams.
+ASIO_CASE("Asio's TLS stream shakes hands, carries data, and notices a truncation") {
+  using namespace asio::experimental::awaitable_operators;
+  using Secure = asio::ssl::stream<asio::ip::tcp::socket>;
+  const tls::Identity identity = Authority().member("127.0.0.1");
+  asio::ssl::context ssl(asio::ssl::context::tls);
+  ssl.use_certificate_chain(asio::buffer(identity.certificate));
+  ssl.use_private_key(asio::buffer(identity.key), asio::ssl::context::pem);
+  asio::ip::tcp::acceptor acceptor(io, {asio::ip::address_v4::loopback(), 0});
+  Secure client(io, ssl);
+  Secure server(io, ssl);
+  co_await client.next_layer().async_connect(acceptor.local_endpoint(), use_awaitable);
+  co_await acceptor.async_accept(server.next_layer(), use_awaitable);
+  auto handshakes = client.async_handshake(Secure::client, use_awaitable) &&
+                    server.async_handshake(Secure::server, use_awaitable);
+  co_await std::move(handshakes);
+  co_await client.async_write_some(asio::buffer("hello", 5), use_awaitable);
+  std::string text(5, ' ');
+  co_await server.async_read_some(asio::buffer(text), use_awaitable);
+  CHECK(text == "hello");
+  client.next_layer().shutdown(asio::socket_base::shutdown_send);
+  error_code error;
+  co_await server.async_read_some(asio::buffer(text), asio::redirect_error(use_awaitable, error));
+  CHECK(error == asio::ssl::error::stream_truncated);
+}
 
 asio::awaitable<std::string> use_timers() {
   using namespace asio::experimental::awaitable_operators;

@@ -1,4 +1,4 @@
-# A user's project of commit a9fb6d2e. tests/corpus builds it, because the bridge is slow to compile.
+# A user's project of commit a9fb6d2e. tests/corpus builds it against an installed package.
 cmake_minimum_required(VERSION 3.25)
 project(user LANGUAGES CXX)
 find_package(piccolo 0.6 REQUIRED COMPONENTS config sim net_real rpc tls asio programs replication replication_world)
