@@ -134,7 +134,7 @@ def parse_options(tests: list[LongTest]) -> argparse.Namespace:
         prog="./dev test-long",
         usage="%(prog)s [--table | --list] [--matching | --release | NAME...]\n       %(prog)s NAME -- ARGUMENT...",
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="tests, when they run, and their optional arguments:\n"
+        epilog="tests, when they run (`always` is the second level; `demand` is only by name), and their optional arguments:\n"
         + "".join(f"  {each.name:13}{each.tier:9}{each.arguments:11}{each.about}\n" for each in tests))
     parser.add_argument("names", nargs="*", metavar="NAME", help="run these tests, even if they have passed")
     parser.add_argument("--matching", dest="tier", action="store_const", const="matching", default="always",
@@ -146,7 +146,8 @@ def parse_options(tests: list[LongTest]) -> argparse.Namespace:
     names = []
     for word in options.names:
         if not (meant := [each for each in tests if word in (each.name, *each.old_names)]):
-            parser.error(f"unknown long test `{word}`; use some of: {' '.join(each.name for each in tests)}")
+            parser.error(f"unknown long test `{word}`; use some of: {' '.join(each.name for each in tests)}; "
+                         "the arguments of a test come after `--`")
         names += meant
     options.names = list({each.name: each for each in names}.values())
     return options

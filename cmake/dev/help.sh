@@ -1,12 +1,10 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # the list of presets is that of dev
 # The text of `./dev help`. `dev` reads this file. tests/harness/dev_help_test.py checks that it is complete, and fits on one screen.
 
 usage() {
     cat <<TEXT
 Usage: ./dev COMMAND [ARGUMENT...]
 Builds in build/, and installs missing Debian packages, as root or with sudo.
-
   run                  show real nodes, their simulation, and a bug of Redis
   install [DIR]        install programs and libraries (default: /usr/local)
   examples             build the examples in build/release/bin
@@ -15,14 +13,15 @@ Builds in build/, and installs missing Debian packages, as root or with sudo.
                        update [PAGE...]: refresh outputs and generated pages
 
   test [COMPONENT...]  run the first tier of the tests, or these components of
-                       tests/components.txt; --rest: the second tier; --all
+                       tests/components.txt; --rest: the second tier;
+                       --all: both, and the slow tests that they leave out
   lint [--all]         run the linters; with --all, also on unchanged files
   sanitize [KIND]      test with the sanitizers 'address', 'thread', or both
   budget [--update]    compare instruction counts with bench/budget
   test-long [NAME...]  run tests that the gate leaves out; --help lists them
   bench GROUP          measure micro, speed, bugs, store or linux; see --help
 
-  build [WHAT]         benchmarks, or: ${presets[*]}
+  build [WHAT]         benchmarks, or a preset, such as dev, release or asan
   setup                install all packages that the gate, .ci/run, needs
   clean                remove build/
 
