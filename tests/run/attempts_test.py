@@ -186,11 +186,13 @@ class Deadlines(AttemptsTest):
 
 class Network(AttemptsTest):
     HURRIED = "timeout 0.1 perl client.pl / / / / / / / / / /"
+    # The first attempt of `ready` may come before the server listens, and then counts as disturbed.
+    ALL_PASSED = r"attempts of `tests`: \d+ passed\nattempts of `web-ready`: \d+ passed(, \d+ disturbed[^,\n]*)?\n"
 
     def test_it_is_fast_without_faults(self):
         self.project(self.node("web", "200"), self.HURRIED)
         output = self.expect(0, ["--seeds", "1..12", "--shard", "none", "--faults", "none", "--duration", "1s"], " passed")
-        self.assertNotIn("disturbed", output)
+        self.assertRegex(output, self.ALL_PASSED)
 
     def test_a_slow_one_is_counted_shrunk_and_named(self):
         self.project(self.node("web", "200"), self.HURRIED + " || echo @fail late", "")
@@ -203,7 +205,7 @@ class Network(AttemptsTest):
         self.assertEqual(re.findall(r'^  "0s (\w+ all links)', Path("repro.toml").read_text(), re.M), ["delay all links"])
         self.expect(1, ["replay", "repro.toml"], "failed `late`", "fault: delay all links")
         output = self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"])
-        self.assertNotRegex(output, r"\d (failed|disturbed)")
+        self.assertRegex(output, self.ALL_PASSED)
 
 
 class Panics(AttemptsTest):
