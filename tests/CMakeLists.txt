@@ -57,7 +57,7 @@ target_precompile_headers(piccolo_test_adapter REUSE_FROM plain_tests)
 add_library(fast_linker INTERFACE)
 find_program(PICCOLO_LLD ld.lld)
 mark_as_advanced(PICCOLO_LLD)
-if(PICCOLO_LLD AND NOT PICCOLO_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+if(PICCOLO_LLD AND NOT CMAKE_CROSSCOMPILING)
   target_link_options(fast_linker INTERFACE -fuse-ld=lld)
 endif()
 
@@ -323,6 +323,20 @@ if(TARGET raft)
     EXIT_CODE 0 OUTPUT "`@agree applied`: evaluated [1-9]")
 else()
   piccolo_left_out("examples:raft" "it needs libraft 0.15, and a build for x86-64 without sanitizers")
+endif()
+
+if(TARGET gateway_node)
+  add_test(NAME examples:gateway  # with Debian's modules
+    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/service/gateway_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(examples:gateway PROPERTIES LABELS examples TIMEOUT ${default_timeout})
+  piccolo_command_test("examples:gateway's world" COMMAND gateway_world sim --seeds 1..20 --tls 1 --check all --shard none
+    EXIT_CODE 0 OUTPUT "all 20 seeds passed")
+  foreach(bug IN ITEMS 1 2)
+    piccolo_command_test("examples:gateway's bug ${bug}" COMMAND gateway_world sim --bug ${bug} --seeds 1..1000 --max-failures 1 --shard none
+      EXIT_CODE 3 OUTPUT "failed `everyone hears all`")
+  endforeach()
+else()
+  piccolo_left_out("examples:gateway" ${needs_examples})
 endif()
 
 if(TARGET counter)

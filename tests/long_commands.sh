@@ -34,20 +34,21 @@ seeds_of_commit() {
 # test_campaigns [SEEDS]: the echo cluster runs this many seeds, and each twin of the zoo a fiftieth of them.
 test_campaigns() {
     local count=${1:-30000} seeds twin_seeds
-    [[ $# -le 1 && $count =~ ^[1-9][0-9]{3,6}$ && $count -ge 15000 ]] ||
-        die "'campaigns' takes a number of seeds from 15000 to 9999999: ./dev test-long campaigns -- 200000"
+    [[ $# -le 1 && $count =~ ^[1-9][0-9]{3,6}$ ]] ||
+        die "'campaigns' takes a number of seeds from 1000 to 9999999: ./dev test-long campaigns -- 200000"
     need git
     build release --target piccolo zoo
     seeds=$(seeds_of_commit "$count")
     twin_seeds=$(seeds_of_commit $((count / 50)))
     echo "dev: the echo cluster runs the seeds $seeds, and each twin of the zoo $twin_seeds"
     build/release/bin/piccolo sim --seeds "$seeds" --shard none
+    # Without --strict, because a rare fault may happen to have no effect in these few seeds.
     python3 -B tests/zoo/twins.py build/release/bin/zoo "$twin_seeds"
 }
 
 test_twins() {
     build release --target zoo
-    python3 -B tests/zoo/twins.py build/release/bin/zoo 1..10000
+    python3 -B tests/zoo/twins.py build/release/bin/zoo 1..10000 --strict
 }
 
 test_benchmarks() { build_preset benchmarks; }

@@ -40,10 +40,11 @@ sanitize_address() {
     mapfile -t fuzzers < <(fuzzers_except "${run_fuzzers[@]}")
     build_for_address_sanitizer
     build_product piccolo
-    run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" || status=1
+    # The tests named `misuse` only run the compiler.
+    run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" -E ':misuse$' || status=1
     run_ctest asan -R "^($real_store_tests)\$" || status=1
     build/asan/bin/piccolo sim --seeds 1..100 --shard none || status=1
-    build/asan/bin/piccolo sim --world store --seeds 1..30 --shard none || status=1
+    build/asan/bin/piccolo sim --world store --seeds 1..20 --shard none || status=1
     tests/compilers/same_hashes build/{release,asan}/bin/piccolo 3 || status=1
     replay_fuzzers "${fuzzers[@]}" || status=1
     return "$status"

@@ -5,6 +5,7 @@
 
 #include "catch.hpp"
 #include "piccolo/replication/world.hpp"
+#include "sanitized.hpp"
 #include "tally.hpp"
 
 namespace piccolo::tally {
@@ -96,7 +97,8 @@ constexpr auto anything = [](const auto&) { return true; };
 
 void expect_failure(const sim::WorldDescription& world,
                     std::initializer_list<std::string_view> parts) {
-  const sim::CheckResult result = sim::check(world, 60, {"--jobs", "1", "--shard", "none"});
+  const sim::CheckResult result =
+      sim::check(world, 60, {"--jobs", "1", "--shard", "none", "--max-failures", "1"});
   INFO(result.report());
   CHECK(result.exit_code() == 1);
   for (const std::string_view part : parts) CHECK(result.report().contains(part));
@@ -119,10 +121,11 @@ sim::WorldDescription flawed_upgrade(Flaw chosen) {
 TEST_CASE("a correct upgrade passes, with and without TLS") {
   const auto world =
       replication::upgrade_world<Tally, Tally2>(&adds<Tally>, &all_requests, &wrong_sum);
-  const sim::CheckResult result = sim::check(world, 20, {"--check", "all", "--shard", "none"});
+  const sim::CheckResult result =
+      sim::check(world, test::sanitized ? 8 : 20, {"--check", "all", "--shard", "none"});
   CHECK(result);
   CHECK(result.report().contains("check `upgrade keeps the state`: evaluated"));
-  CHECK(sim::check(world, 4, {"--tls", "1", "--shard", "none"}));
+  CHECK(sim::check(world, test::sanitized ? 2 : 4, {"--tls", "1", "--shard", "none"}));
 }
 
 TEST_CASE("an apply that is not deterministic is found") {

@@ -166,9 +166,11 @@ Task<bool> is_second_held_up(Env& env, HostPort first, HostPort second) {
   co_await until_connected(peers, 1);
   log.text.clear();
   peers.add(second);
-  co_await log.until_logged(second.to_string());
-  const bool is_held_up = log.text.contains("through the other address family");
-  CHECK(peers.connected().size() == (is_held_up ? 1 : 2));
+  bool is_held_up = false;
+  while (!is_held_up && peers.connected().size() < 2) {
+    co_await log.until_logged("[");
+    is_held_up = std::exchange(log.text, {}).contains("through the other address family");
+  }
   co_await cancel_and_join(scope);
   co_return is_held_up;
 }

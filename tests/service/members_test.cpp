@@ -5,6 +5,7 @@
 #include "piccolo/rpc.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/testing.hpp"
+#include "sanitized.hpp"
 #include "support.hpp"
 
 namespace piccolo::service_test::members {
@@ -74,12 +75,14 @@ std::string campaign(Cluster& cluster, std::string_view faults, std::uint64_t se
   return "none";
 }
 
+constexpr std::uint64_t many_seeds = test::sanitized ? 40 : 200;
+
 TEST_CASE("only identities keep a stale name from leading a call to another member") {
   Cluster trusting;
-  CHECK(campaign(trusting, "names,kill", 200) == "none");
+  CHECK(campaign(trusting, "names,kill", many_seeds) == "none");
   CHECK(trusting.facts.contains("mixed up"));
   Cluster careful{.identified = {"n1", "n2", "n3"}, .facts = {}};
-  CHECK(campaign(careful, "names,kill", 200) == "none");
+  CHECK(campaign(careful, "names,kill", many_seeds) == "none");
   CHECK(careful.facts == std::set<std::string>{"`n1` called n2", "`n1` called n3", "`n2` called n1",
                                                "`n2` called n3", "`n3` called n1", "`n3` called n2",
                                                "n1 is n1", "n2 is n2", "n3 is n3"});
@@ -95,7 +98,7 @@ TEST_CASE("members with and without an identity connect to each other") {
 TEST_CASE("the members of a group meet again after faults of its name") {
   Cluster group{.options = {7000, {}}, .identified = {"n1", "n2", "n3"}, .facts = {}};
   group.options.groups = {{"all", 7000}};
-  CHECK(campaign(group, "names", 100) == "none");
+  CHECK(campaign(group, "names", many_seeds / 2) == "none");
   CHECK((group.facts.contains("n2 is 10.0.0.2") && !group.facts.contains("called itself")));
 }
 

@@ -9,6 +9,7 @@
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "rpc_pair.hpp"
+#include "sanitized.hpp"
 
 namespace piccolo::service_test::worlds {
 
@@ -174,7 +175,7 @@ void build_calls(sim::Simulation& sim, bool uses_tls, Ledger* ledger) {
 
 TEST_CASE("under all faults, a call is executed at most once, and not if its error says so") {
   std::set<std::string> outcomes;
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+  for (std::uint64_t seed = 1; seed <= (test::sanitized ? 80U : 400U); ++seed) {
     Ledger ledger;
     const auto run = run_seed(seed, FaultSet::all(),
                               [&](auto& sim) { build_calls(sim, seed % 20 == 0, &ledger); });

@@ -5,7 +5,7 @@ piccolo_test(zoo_tests
 # `canary` checks that a campaign still finds the bug of a broken world. `twins` runs each correct twin; so do the long tests
 # `campaigns` and `twins`, with more seeds.
 add_test(NAME zoo:canary COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/canary.py $<TARGET_FILE:zoo>)
-add_test(NAME zoo:twins COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/twins.py $<TARGET_FILE:zoo> 1..100)
+add_test(NAME zoo:twins COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/twins.py $<TARGET_FILE:zoo> 1..300 --strict)
 set_tests_properties("zoo:canary" PROPERTIES LABELS zoo TIMEOUT 300)
 set_tests_properties("zoo:twins" PROPERTIES LABELS zoo TIMEOUT 600)
 if(PICCOLO_SANITIZE)

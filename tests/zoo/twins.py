@@ -1,10 +1,10 @@
-"""Each correct twin of the zoo passes a campaign: twins.py ZOO FIRST..LAST"""
+"""Each correct twin of the zoo passes a campaign: twins.py ZOO FIRST..LAST [OPTION...]"""
 
 import re
 import subprocess
 import sys
 
-zoo, seeds = sys.argv[1:]
+zoo, seeds, *options = sys.argv[1:]
 first, last = map(int, seeds.split(".."))
 worlds = re.findall(r"(?m)^(\S+\.fixed)$", subprocess.run([zoo, "list"], capture_output=True, text=True, check=True).stdout)
 if len(worlds) < 32:
@@ -12,7 +12,7 @@ if len(worlds) < 32:
 failed = []
 for world in worlds:
     done = subprocess.run(
-        [zoo, "sim", "--world", world, "--seeds", seeds, "--shard", "none", "--strict"],
+        [zoo, "sim", "--world", world, "--seeds", seeds, "--shard", "none", *options],
         stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, check=False,
     )  # fmt: skip
     passed = done.returncode == 0 and f"all {last - first + 1:,} seeds passed" in done.stdout
