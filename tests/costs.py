@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Prints the tests that used the most CPU time, and the targets that took longest to compile.
 
-It also names each test of the gate that is over the limit without a reason in slow_tests.toml. Times depend on the machine, so they never
-fail a run.
+It also names each test of the gate that is over the limit without a reason in slow_tests.toml. Times depend on the machine, so
+they never fail a run.
 """
 
 import argparse

@@ -134,12 +134,13 @@ def parse_options(tests: list[LongTest]) -> argparse.Namespace:
         prog="./dev test-long",
         usage="%(prog)s [--table | --list] [--matching | --release | NAME...]\n       %(prog)s NAME -- ARGUMENT...",
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="tests, when they run (`always` is the second level; `demand` is only by name), and their optional arguments:\n"
+        epilog="tests, when they run (`always`: the second level; `demand`: only by name), and their arguments:\n"
         + "".join(f"  {each.name:13}{each.tier:9}{each.arguments:11}{each.about}\n" for each in tests))
     parser.add_argument("names", nargs="*", metavar="NAME", help="run these tests, even if they have passed")
     parser.add_argument("--matching", dest="tier", action="store_const", const="matching", default="always",
                         help="also the tests that each cover one part of the product")
-    parser.add_argument("--release", dest="tier", action="store_const", const="release", help="all tests except those that only run by name")
+    parser.add_argument("--release", dest="tier", action="store_const", const="release",
+                        help="all tests except those that only run by name")
     parser.add_argument("--table", action="store_true", help="only print the table")
     parser.add_argument("--list", action="store_true", help="only print the names, as JSON")
     options = parser.parse_args()

@@ -35,8 +35,9 @@ class Costs(unittest.TestCase):
         (self.directory / "CMakeLists.txt").write_text(PROJECT)
         (self.directory / "burn.py").write_text(BURN)
         subprocess.run(["cmake", "-G", "Ninja", "-B", "build"], cwd=self.directory, capture_output=True, check=True)
-        done = subprocess.run(["ctest", "--output-on-failure"], cwd=self.directory / "build", capture_output=True, text=True, check=False,
-                              env=os.environ | {"PICCOLO_CPU_TIMES": str(self.times), "PICCOLO_PRESET": "asan"})
+        timing = {"PICCOLO_CPU_TIMES": str(self.times), "PICCOLO_PRESET": "asan"}
+        done = subprocess.run(["ctest", "--output-on-failure"], cwd=self.directory / "build", capture_output=True, text=True,
+                              check=False, env=os.environ | timing)
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("['', 'x;y', '[z']", done.stdout)
         hundredths, preset, name = self.times.read_text().rstrip("\n").split("\t")

@@ -9,12 +9,14 @@ import unittest
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-PACKAGES = {"Boost": "libboost1.81-dev", "CLI11": "libcli11-dev", "Catch2": "catch2", "GTest": "libgmock-dev", "OpenSSL": "libssl-dev",
-            "Python3": "python3", "Threads": "g++", "doctest": "doctest-dev", "fmt": "libfmt-dev", "hiredis": "libhiredis-dev",
-            "nlohmann_json": "nlohmann-json3-dev", "rapidcheck": "librapidcheck-dev", "piccolo": "g++"}
+PACKAGES = {"Boost": "libboost1.81-dev", "CLI11": "libcli11-dev", "Catch2": "catch2", "GTest": "libgmock-dev",
+            "OpenSSL": "libssl-dev", "Python3": "python3", "Threads": "g++", "doctest": "doctest-dev", "fmt": "libfmt-dev",
+            "hiredis": "libhiredis-dev", "nlohmann_json": "nlohmann-json3-dev", "rapidcheck": "librapidcheck-dev",
+            "piccolo": "g++"}
 # The first configuration of a whole tree ends the command. Nothing is installed or built.
 STUBS = {"dpkg-query": "return 1", "apt-get": "return 1", "env": 'echo "$*"', "sudo": 'echo "$*"', "micromamba": "true",
-         "cmake": '[[ $1 == --preset && $* != *TESTS=OFF* && $* != *COMPONENT=* ]] || return 0; echo "configured $2" >&9; exit 99'}
+         "cmake": '[[ $1 == --preset && $* != *TESTS=OFF* && $* != *COMPONENT=* ]] || return 0; '
+                  'echo "configured $2" >&9; exit 99'}
 
 
 def required_by_tests():
@@ -37,7 +39,8 @@ class Packages(unittest.TestCase):
         long_tests = re.findall(r"(?m)^\w\S*", (self.root / "tests/long_tests.txt").read_text())
         return [*(f"bench {group} {part}" for group, names in parts for part in names.split()),
                 *(f"test-long {name} --" for name in long_tests),
-                "budget", "build", "build asan", "build benchmarks", "sanitize address", "sanitize thread", "test --rest", "test --all"]
+                "budget", "build", "build asan", "build benchmarks", "sanitize address", "sanitize thread",
+                "test --rest", "test --all"]
 
     def test_no_command_leaves_cmake_without_a_package(self):
         environment = os.environ | {f"BASH_FUNC_{name}%%": f"() {{ {body}; }}" for name, body in STUBS.items()}

@@ -69,7 +69,8 @@ class LongRun(unittest.TestCase):
     def test_a_pass_survives_the_edits_that_cannot_affect_it(self):
         self.expect(0, "abc")
         for file, ran in (("right/src/x.cpp", "b"), ("left/x.cpp", "ab"), ("left/README.md", "b"), ("checks/c/x.py", "c"),
-                          ("checks/cc/x.py", ""), ("notes/picture.png", ""), ("checks/common.py", "abc"), ("leftover/x.cpp", "abc")):
+                          ("checks/cc/x.py", ""), ("notes/picture.png", ""), ("checks/common.py", "abc"),
+                          ("leftover/x.cpp", "abc")):
             self.write(file, "new")
             self.expect(0, ran)
         (self.root / "right/src/x.cpp").unlink()
