@@ -101,6 +101,7 @@ run_planted_bug() {
     printf '\nThe nodes of examples/forgetful do not connect again after a peer has hung up.\n'
     show 3 forgetful sim --config config.toml --faults refuse,delay,hup --max-failures 1 --shard none | tee campaign.log
     failure=$(grep -m 1 '^seed [0-9]* failed .reconnect.' campaign.log) || die "no seed failed 'reconnect' (see above)"
+    grep -q 'fault: hang up .*(between ' campaign.log || die "the report names no connection that was hung up (see above)"
     read -ra command < <(sed -n 's/^  replay: //p' campaign.log) || die "the campaign printed no replay command (see above)"
     printf '\n$ %s    # shortened\n' "${command[*]}"
     "${command[@]}" >planted.log 2>&1 || true
@@ -126,8 +127,10 @@ announce() {
     cat <<TEXT
 This shows Piccolo in four parts. It first compiles what they need, unless that is already built.
 
-  after about 3 minutes:  1. two real nodes    2. the same nodes in the simulator    3. a planted bug, and its replay
-  2 minutes later:        4. a write that an unchanged Redis loses
+  after 2 to 4 minutes:  1. two real nodes
+                         2. the same nodes in the simulator
+                         3. a planted bug, and its replay
+  2 to 3 minutes later:  4. a write that an unchanged Redis loses
 
 These times are for two cores, and this machine has $(nproc). Installing missing packages takes additional time.
 TEXT

@@ -119,7 +119,7 @@ FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& 
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
     const Begun& each = faults_[index];
-    if (each.watched && !each.watched->has_acted() && !stops_programs(each.fault)) continue;
+    if (each.remarked && !each.remarked->has_acted() && !stops_programs(each.fault)) continue;
     (each.at > cause || (looks_ahead && each.at == cause) ? after : before).push_back(index);
   }
   // A hang-up can wait long for its message.

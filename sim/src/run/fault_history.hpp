@@ -23,7 +23,8 @@ class FaultHistory {
     faults_.push_back({fault, watched, watched, watched->from, until});
   }
   // For a fault whose effects nobody watches, because that would slow down the seeds of C++ worlds.
-  // It counts as having acted when it began. `remarked` only supplies the remark, and may be null.
+  // It counts as having acted when it began, unless it is a hang-up: `remarked` then says which
+  // connection it has ended, if any.
   void began_unwatched(const Fault& fault, TimePoint now, TimePoint until,
                        const Watched& remarked) {
     faults_.emplace_back(fault, nullptr, remarked, now, until);
@@ -58,7 +59,7 @@ class FaultHistory {
   struct Begun {
     Fault fault;
     Watched watched;   // may be null
-    Watched remarked;  // has the remark for its line; may be null
+    Watched remarked;  // says whether it has acted, and has its remark; may be null
     TimePoint at;
     TimePoint until;
     std::string first_loss = {};
