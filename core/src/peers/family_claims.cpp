@@ -13,13 +13,13 @@ FamilyClaims::Claim FamilyClaims::claim_only(Address::Family family, std::uint16
 }
 
 FamilyClaims::Claim FamilyClaims::claim_unknown(Address::Family family, const HostPort& name,
-                                                TimePoint until) {
+                                                Time until) {
   if (entries_.contains(Key{family, name.port, false})) return {};
   return {*this, entries_.emplace(Key{family, name.port, true}, Doubt{name, until, std::nullopt})};
 }
 
 std::vector<HostPort> FamilyClaims::names_in_doubt(Address::Family family, std::uint16_t port,
-                                                   TimePoint now) const {
+                                                   Time now) const {
   std::vector<HostPort> names;
   for (auto [each, end] = entries_.equal_range(Key{family, port, true}); each != end; ++each) {
     const std::optional<Doubt>& doubt = each->second;

@@ -99,7 +99,7 @@ void PeerDialer::release() noexcept {
 std::vector<HostPort> PeerDialer::names_in_doubt(const std::vector<Endpoint>& addresses) const {
   const std::optional<Address::Family> family = only_family(addresses);
   if (!family) return {};
-  return table_.families().names_in_doubt(*family, host_.port, env_.clock.now());
+  return table_.families().names_in_doubt(*family, host_.port, env_.clock.now().time_since_epoch());
 }
 
 // Only an entry that is held up makes these lookups, so that a list with one family needs none.
@@ -129,8 +129,8 @@ std::optional<PeerDialer::Attempt> PeerDialer::claim(const std::vector<Endpoint>
   if (!names_in_doubt(addresses).empty()) return Attempt::in_doubt;
   const std::optional<Address::Family> missing = families_.missing(env_.clock.now());
   if (completeness == Completeness::unknown && missing && !has_family(addresses, *missing)) {
-    FamilyClaims::Claim unknown =
-        table_.families().claim_unknown(*missing, host_, families_.missing_until());
+    FamilyClaims::Claim unknown = table_.families().claim_unknown(
+        *missing, host_, families_.missing_until().time_since_epoch());
     if (!unknown) return Attempt::in_doubt;
     doubt_.emplace(std::move(unknown));
   }

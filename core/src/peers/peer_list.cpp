@@ -160,8 +160,8 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
         const Result<void> ended = co_await end_members(group, members);
         if (!ended) co_return;
       }
-      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group,
-                                                                        families.missing_until()));
+      const Duration until = families.missing_until().time_since_epoch();
+      is_accepted = !is_in_doubt || doubt.emplace(claims_.claim_unknown(preferred, group, until));
       if (!is_accepted) {
         const auto left_out = co_await look_up_family(env_, group, timing_, preferred);
         is_accepted = left_out && left_out->empty();

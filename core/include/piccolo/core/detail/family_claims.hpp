@@ -4,6 +4,7 @@
 // the same if a DNS answer was partial. This keeps such peers from being connected at the same
 // time, until the name server says which addresses the answer has left out, if any.
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -12,12 +13,15 @@
 #include <vector>
 
 #include "piccolo/core/block_pool.hpp"
-#include "piccolo/core/discovery_config.hpp"
 #include "piccolo/core/endpoint.hpp"
 
 namespace piccolo::detail {
 
 class FamilyClaims {
+  // Since the epoch of the node's clock. A released header that includes this one must not gain
+  // the names of time.hpp.
+  using Time = std::chrono::nanoseconds;
+
   struct Key {
     Address::Family family = Address::Family::v4;
     std::uint16_t port = 0;
@@ -28,7 +32,7 @@ class FamilyClaims {
   // What is known about the family that the answer for a name has lacked.
   struct Doubt {
     HostPort name;
-    TimePoint until;
+    Time until;
     std::optional<std::vector<Endpoint>> addresses;  // set by `settle`
   };
   using Entry = std::pair<const Key, std::optional<Doubt>>;
@@ -59,11 +63,10 @@ class FamilyClaims {
   // Claims the addresses that a partial answer for the name may have left out, up to a given time.
   // The result is false if a peer at this port is known only by addresses of this family, because
   // it may be the same.
-  [[nodiscard]] Claim claim_unknown(Address::Family family, const HostPort& name, TimePoint until);
+  [[nodiscard]] Claim claim_unknown(Address::Family family, const HostPort& name, Time until);
 
   // The names whose claims on this family have neither expired nor been settled.
-  std::vector<HostPort> names_in_doubt(Address::Family family, std::uint16_t port,
-                                       TimePoint now) const;
+  std::vector<HostPort> names_in_doubt(Address::Family family, std::uint16_t port, Time now) const;
   // Narrows the name's claims on a family to the addresses that it really has there.
   void settle(Address::Family family, const HostPort& name, const std::vector<Endpoint>& addresses);
   // True if a settled claim has this address.
