@@ -65,7 +65,7 @@ class Same(ServiceTest):
 
     def test_a_later_error_of_final_is_reported_as_such(self):
         self.system("true", final=ATTEMPT + "echo @same d x; echo @same d y; [ $n = 1 ]")
-        self.expect(3, [*ONE, "--check", "none"], "final succeeds")
+        self.expect(3, ONE, "final succeeds")
 
     def test_one_value_is_no_pass(self):
         self.system("true", final=lines("@same d x"))

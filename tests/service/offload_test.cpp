@@ -12,6 +12,7 @@
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "run_to_end.hpp"
+#include "sanitized.hpp"
 #include "support.hpp"
 
 namespace piccolo::service_test::offloading {
@@ -197,7 +198,7 @@ Task<void> time_jobs(Env& env, int count, Duration spacing, Duration& longest) {
 }
 
 TEST_CASE("in a simulation, each job ends within 200 ms, however many there are") {
-  for (const int count : {1, 5, 9, 40, 2000}) {
+  for (const int count : {1, 5, 9, 40, test::sanitized ? 400 : 2000}) {
     for (const Duration spacing : {Duration(0), Duration(100us), Duration(7ms)}) {
       Duration longest{0};
       for (std::uint64_t seed = 1; seed <= 20; ++seed)
