@@ -60,7 +60,7 @@ function groupOf(group) {
                        group.examples.map(each => each.seed).join(' ') + (group.seeds > group.examples.length ? ' …' : '')));
   const quickest = group.examples.find(each => each.seed === group.quickest) ?? null;
   share.append(element('span', '', `shortest run: seed ${group.quickest}` + (quickest ? ` (${grouped(quickest.events)} events)` : '')));
-  const at = element('p', 'detail', `${timeText(first.virtual_time_ns)}, seed ${first.seed}: ${first.detail}`);
+  const at = element('p', 'detail', `${timeText(first.virtual_time_ns)}, seed ${first.seed}: ${first.explanation}`);
   const command = element('div', 'command');
   const replay = quickest ? quickest.replay : first.replay.replace(`replay ${first.seed} `, `replay ${group.quickest} `);
   command.append(element('code', '', replay), copyButton(replay));

@@ -55,8 +55,8 @@ TEST_CASE("published state is in the log, in checks and in the failure, beside i
   REQUIRE(run.violation);
   const sim::Violation violation = run.violation.value_or(sim::Violation());
   CHECK(violation.invariant == "term rises");
-  CHECK(violation.detail.contains("n: role=follower term=0"));
-  CHECK(violation.detail.contains("fault: kill n"));
+  CHECK(violation.explanation.contains("n: role=follower term=0"));
+  CHECK(violation.explanation.contains("fault: kill n"));
   const std::string line = "state: role=follower term=1\n";
   CHECK(run.log.contains(line));
   CHECK(run.log.find(line) == run.log.rfind(line));

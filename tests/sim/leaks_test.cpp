@@ -87,7 +87,7 @@ TEST_CASE("sockets that outlive a killed program are leaks, too") {
       const auto violation = toy.run().violation;
       REQUIRE(violation);
       CHECK(violation->invariant == "no_leak");
-      CHECK(violation->failure.message ==
+      CHECK(violation->detail ==
             "n2 has ended, but something outside it still holds 1 of its sockets");
       CHECK(violation->at == milliseconds(500));
     }

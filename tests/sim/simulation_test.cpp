@@ -78,7 +78,8 @@ TEST_CASE("an observer can report a violation, which ends the run") {
   const sim::RunResult run = toy.run();
   REQUIRE(run.violation);
   CHECK(run.violation->invariant == "one start");
-  CHECK(run.violation->failure.message == "process 0 is the second");
+  CHECK(run.violation->detail == "process 0 is the second");
+  CHECK(run.violation->explanation.starts_with("process 0 is the second\nlast faults:\n"));
   CHECK(run.violation->at == milliseconds(400));
 }
 

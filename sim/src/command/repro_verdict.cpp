@@ -218,12 +218,13 @@ std::string test_repro(const WorldDescription& world, const Scenario& scenario) 
   const std::uint64_t seed = scenario.repro->seed;
   const ChosenWorld chosen{&world, scenario, {}};
   const RunResult run = perform_run({world, scenario}, seed);
-  if (is_unfinished(run) && run.violation) return run.violation->detail;
+  if (is_unfinished(run) && run.violation) return run.violation->full_text();
   const ReproVerdict verdict = judge_repro(head_of("", chosen, {seed, seed}, false), chosen, run,
                                            NearbyOptions{.fork = false}, true);
   if (verdict.exit_code == exit_passed) return {};
   if (!run.violation) return verdict.text;
-  return fmt::format("{}: {}\n{}", run.violation->invariant, run.violation->detail, verdict.text);
+  return fmt::format("{}: {}\n{}", run.violation->invariant, run.violation->full_text(),
+                     verdict.text);
 }
 
 }  // namespace piccolo::sim

@@ -100,7 +100,7 @@ std::string note_on_single_seed(const SimFlags& flags) {
 [[noreturn]] void throw_wrong_setup(const CampaignHead& head, const RunResult& run,
                                     bool with_details) {
   static_cast<void>(std::fflush(stdout));
-  const std::string& detail = run.violation->detail;
+  const std::string& detail = run.violation->full_text();
   const std::string why = run.violation->headline();
   const std::size_t end = why.size();
   if (run.is_precondition) {

@@ -56,8 +56,13 @@ void describe_failure(RunResult& run) {
                         piccolo::detail::headline_of(control->message));
   }
   text += failure.message.substr(end);
-  for (const Failure::Section& section : failure.sections) text += section_text(section);
-  run.violation->detail = std::move(text);
+  run.violation->detail = text;
+  for (const Failure::Section& section : failure.sections) {
+    const std::string lines = section_text(section);
+    if (section.is_in_detail) run.violation->detail += lines;
+    text += lines;
+  }
+  run.violation->explanation = std::move(text);
   if (failure.path) run.value_path = path_text(*failure.path);
 }
 

@@ -8,8 +8,8 @@
 
 namespace piccolo::sim {
 
-// Sets `Violation::detail` and `RunResult::value_path` from the data of the failure, if there is
-// one. Call it again after a change of that data.
+// Sets `Violation::detail`, `Violation::explanation` and `RunResult::value_path` from the data of
+// the failure, if there is one. Call it again after a change of that data.
 void describe_failure(RunResult& run);
 
 // A heading, and a line for each step; without the last newline.

@@ -70,7 +70,7 @@ std::string failure_text_of(const CampaignHead& head, const FailureGroup& group)
       "{}\nfailing seeds: {}; seed {} failed at {} s of virtual time:\n{}\nreplay: {}\nshortest "
       "run: {}\n\n",
       group.signature, group.seeds, run.seed, format_seconds(run.violation->at),
-      run.violation->detail, replay_command(head, run.seed),
+      run.violation->full_text(), replay_command(head, run.seed),
       replay_command(head, group.quickest.seed));
 }
 

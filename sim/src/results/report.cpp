@@ -70,13 +70,13 @@ std::string_view without_repetitions(const Violation& violation, std::string_vie
 
 std::string tell_violation(const CampaignHead& head, const RunResult& run, bool in_full) {
   const Violation& violation = *run.violation;
-  const std::size_t line = violation.detail.find('\n');
-  std::string text =
-      fmt::format("seed {} failed `{}` at {} s{}{}\n", run.seed, violation.invariant,
-                  format_seconds(violation.at), violation.detail.empty() || line == 0 ? "" : ": ",
-                  std::string_view(violation.detail).substr(0, line));
+  const std::size_t line = violation.full_text().find('\n');
+  std::string text = fmt::format("seed {} failed `{}` at {} s{}{}\n", run.seed, violation.invariant,
+                                 format_seconds(violation.at),
+                                 violation.full_text().empty() || line == 0 ? "" : ": ",
+                                 std::string_view(violation.full_text()).substr(0, line));
   if (line != std::string::npos && in_full) {
-    const std::string_view rest = std::string_view(violation.detail).substr(line + 1);
+    const std::string_view rest = std::string_view(violation.full_text()).substr(line + 1);
     text += indented(head.verbose ? rest : without_repetitions(violation, rest), "  | ");
   }
   if (in_full) text += indented(run.value_path, "  | ");

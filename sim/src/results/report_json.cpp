@@ -357,6 +357,7 @@ Json json_of_failure(const CampaignHead& head, const RunResult& run) {
           {"invariant", run.violation->invariant},
           {"origin", origin_name(*run.violation)},
           {"detail", clipped(run.violation->detail)},
+          {"explanation", clipped(run.violation->full_text())},
           {"cause", run.violation->cause},
           {"signature", signature(*run.violation)},
           {"liveness", run.violation->liveness},
@@ -376,6 +377,7 @@ RunResult failure_in(const Json& json) {
   Violation violation;
   json.at("invariant").get_to(violation.invariant);
   json.at("detail").get_to(violation.detail);
+  violation.explanation = json.value("explanation", violation.detail);
   json.at("liveness").get_to(violation.liveness);
   violation.at = Duration(json.at("virtual_time_ns").get<std::int64_t>());
   violation.cause = one_line(json.value("cause", ""));

@@ -129,11 +129,11 @@ std::vector<PrintedLine> lines_within(const std::vector<PrintedLine>& log,
 std::string text_of_when(const WhenReport& report) {
   const Decision& decision = report.decision;
   const Violation& violation = *decision.run.violation;
-  const std::size_t line = violation.detail.find('\n');
-  std::string text =
-      fmt::format("seed {} failed `{}` at {} s{}{}\n\n", decision.run.seed, violation.invariant,
-                  format_seconds(violation.at), violation.detail.empty() || line == 0 ? "" : ": ",
-                  std::string_view(violation.detail).substr(0, line));
+  const std::size_t line = violation.full_text().find('\n');
+  std::string text = fmt::format("seed {} failed `{}` at {} s{}{}\n\n", decision.run.seed,
+                                 violation.invariant, format_seconds(violation.at),
+                                 violation.full_text().empty() || line == 0 ? "" : ": ",
+                                 std::string_view(violation.full_text()).substr(0, line));
   if (!decision.points.empty()) text += tell_curve(decision) + "\n";
   for (const DecisionStep& step : decision.steps) text += tell_step(report.log, step);
   if (decision.steps.empty()) text += tell_flat(decision);

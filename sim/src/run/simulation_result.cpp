@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 #include <utility>
 
 #include "run/check_names.hpp"
@@ -108,14 +109,19 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
 // For a run that has failed.
 void Simulation::Impl::add_evidence(RunResult& result) const {
   const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
+  std::vector<Failure::Section>& sections = result.violation->failure.sections;
+  if (result.violation->liveness) sections.push_back(addresses_.hints(*the_world));
+  const std::size_t first_of_evidence = sections.size();
   explain(*result.violation, result.marks.losses);
+  // The tests of a C++ world compare `detail` with the message that the world has given.
+  for (Failure::Section& each : std::span(sections).subspan(first_of_evidence))
+    each.is_in_detail = policy.runs_programs();
   if (!is_logging()) result.marks = {};
   if (result.violation->liveness && facts.explain_timeout)
     explain_timeout(result.violation->failure);
   if (facts.requests_of_failure) result.violation->failure.requests = facts.requests_of_failure();
   for (const State& hint : hints) {
-    if (std::string line = hint(); !line.empty())
-      result.violation->failure.sections.push_back({{}, {{{}, std::move(line)}}});
+    if (std::string line = hint(); !line.empty()) sections.push_back({{}, {{{}, std::move(line)}}});
   }
   if (result.is_wrong_setup) result.violation->failure.words.clear();
   result.theme = theme_name(scenario, seed);
@@ -159,7 +165,6 @@ void Simulation::Impl::explain(Violation& violation,
     violation.failure.words =
         failure_words(violation.failure.message, ended, output.has_programs());
   std::vector<Failure::Section>& sections = violation.failure.sections;
-  if (violation.liveness) sections.push_back(addresses_.hints(ended));
   sections.push_back(published_states(ended));
   FaultHistory::Focus focus{.cause = ended.now(),
                             .is_shrunk = is_shrunk_failure(scenario, seed, violation),

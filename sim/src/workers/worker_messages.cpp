@@ -277,6 +277,7 @@ void pass_failure(auto& way, auto& failure) {
   size_of(way, failure.sections);
   for (auto& section : failure.sections) {
     way(section.heading);
+    way(section.is_in_detail);
     size_of(way, section.lines);
     for (auto& line : section.lines) {
       if (has_value(way, line.at)) way(*line.at);
@@ -305,8 +306,8 @@ void pass_failure(auto& way, auto& failure) {
 }
 
 void pass_violation(auto& way, auto& violation) {
-  for (auto* const text :
-       {&violation.invariant, &violation.detail, &violation.cause, &violation.value})
+  for (auto* const text : {&violation.invariant, &violation.detail, &violation.explanation,
+                           &violation.cause, &violation.value})
     way(*text);
   way(violation.at);
   way(violation.liveness);

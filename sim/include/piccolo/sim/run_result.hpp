@@ -20,7 +20,9 @@ namespace piccolo::sim {
 // The failure of a run: the check that failed, when, and why.
 struct Violation {
   std::string invariant;
-  std::string detail;     // one or more lines: the state when it failed
+  // The message, in one or more lines: the state when it failed. With `piccolo run`, it is the same
+  // as `explanation`.
+  std::string detail;
   Duration at{0};         // virtual time since the start
   bool liveness = false;  // true: something did not happen in time
   // Tells bugs with the same invariant apart. For the crash of an executable: program, signal and
@@ -29,7 +31,13 @@ struct Violation {
   std::optional<std::uint64_t> event = {};  // number of the last event before the failure
   std::string value = {};                   // see `Simulation::name_value`; mostly empty
   piccolo::detail::Failure failure = {};    // for Piccolo's own components
+  // The message together with the faults, the published state and the output of the programs.
+  std::string explanation = {};
 
+  // What reports show: the explanation, or the detail of a violation that has none.
+  const std::string& full_text() const noexcept {
+    return explanation.empty() ? detail : explanation;
+  }
   std::string headline() const { return piccolo::detail::headline_of(detail); }  // its first line
 };
 

@@ -29,9 +29,9 @@ namespace piccolo::sim {
 namespace {
 
 std::string failure_text(std::uint64_t seed, const Violation& violation) {
-  return printable_lines(fmt::format("seed {} failed `{}` at {} s{}{}\n", seed, violation.invariant,
-                                     format_seconds(violation.at),
-                                     violation.detail.empty() ? "" : ": ", violation.detail));
+  return printable_lines(fmt::format(
+      "seed {} failed `{}` at {} s{}{}\n", seed, violation.invariant, format_seconds(violation.at),
+      violation.full_text().empty() ? "" : ": ", violation.full_text()));
 }
 
 std::string fault_list(const Scenario& scenario) {

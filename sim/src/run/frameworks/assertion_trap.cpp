@@ -107,9 +107,9 @@ bool is_assertion(const Violation& violation) noexcept {
 void fail_test_for(const RunResult& run) {
   if (!run.violation || !is_assertion(*run.violation) || TrapScope::is_in_check()) return;
   if (const auto test = running_test()) {
-    test->adapter->fail(
-        printable_lines(fmt::format("seed {} failed `assertion` at {} s: {}", run.seed,
-                                    format_seconds(run.violation->at), run.violation->detail)));
+    test->adapter->fail(printable_lines(fmt::format("seed {} failed `assertion` at {} s: {}",
+                                                    run.seed, format_seconds(run.violation->at),
+                                                    run.violation->full_text())));
   }
 }
 

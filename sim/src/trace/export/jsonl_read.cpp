@@ -194,6 +194,7 @@ class Reader {
     result.violation = Violation{violation.text("invariant"), violation.text("detail"),
                                  violation.duration("at_ns"), violation.flag("liveness")};
     result.violation->failure.message = result.violation->detail;
+    if (violation.has("explanation")) result.violation->explanation = violation.text("explanation");
     read_origin(violation.has("origin") ? violation.text("origin") : "", *result.violation);
   }
 

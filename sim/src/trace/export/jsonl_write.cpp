@@ -150,6 +150,7 @@ Json result_line(const Recording& recording) {
   if (result.violation) {
     violation = {{"invariant", result.violation->invariant},
                  {"detail", clipped(result.violation->detail)},
+                 {"explanation", clipped(result.violation->full_text())},
                  {"at_ns", result.violation->at.count()},
                  {"liveness", result.violation->liveness},
                  {"origin", origin_name(*result.violation)}};

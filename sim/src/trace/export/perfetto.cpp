@@ -177,7 +177,7 @@ class Writer {
            {"pid", world_pid},
            {"tid", 0},
            {"ts", micros(TimePoint(violation.at))},
-           {"args", {{"detail", violation.detail}}}});
+           {"args", {{"detail", violation.detail}, {"explanation", violation.full_text()}}}});
   }
 
   const Recording& recording_;

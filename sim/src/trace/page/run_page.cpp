@@ -226,7 +226,7 @@ Json json_of_violation(const std::optional<Violation>& violation) {
   if (!violation) return {};
   const std::optional<TimePoint>& cause_at = violation->failure.cause_at;
   return {{"invariant", violation->invariant},
-          {"detail", violation->detail},
+          {"detail", violation->full_text()},
           {"signature", signature(*violation)},
           {"at", violation->at.count()},
           {"cause_at", cause_at ? Json(nanoseconds(*cause_at)) : Json()},

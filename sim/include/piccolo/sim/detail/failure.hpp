@@ -1,6 +1,6 @@
 #pragma once
 
-// What a run knows about its failure, as data. `Violation::detail` is the text of it.
+// What a run knows about its failure, as data. `Violation::explanation` is the text of it.
 
 #include <cstddef>
 #include <cstdint>
@@ -57,6 +57,7 @@ struct Failure {
   struct Section {
     std::string heading;  // can be empty
     std::vector<Line> lines;
+    bool is_in_detail = true;  // otherwise only `Violation::explanation` has it
   };
 
   // A fault that began near the cause.
