@@ -26,13 +26,15 @@ std::string only_message(const std::string& xml) {
 
 using Texts = std::vector<std::string>;
 
-// Of one case with these attributes and this content.
+// Of one case with these attributes and this content. A message that is not certain begins with
+// `?`.
 Texts messages_of(const std::string& content, const std::string& attributes = "name='a'") {
   const JunitFile file =
       parse_junit("<testsuite><testcase " + attributes + ">" + content + "</testcase></testsuite>")
           .value();
   Texts messages;
-  for (const FailedCase& each : failed_cases(file)) messages.push_back(each.message);
+  for (const FailedCase& each : failed_cases(file))
+    messages.push_back((each.is_certain ? "" : "?") + each.message);
   return messages;
 }
 
@@ -46,7 +48,7 @@ TEST_CASE("junit: Go's earlier errors count, but not its log") {
             "<failure message='Failed'>    a_test.go:4: expected an empty list\n"
             "    a_test.go:5: got 14, want 7\n    a_test.go:6: \n        Error Trace: "
             "a_test.go:6\n        Error: Should be true\n    a_test.go:9: refused</failure>") ==
-        Texts{"got 14, want 7", "Error Trace: a_test.go:6 Error: Should be true", "refused"});
+        Texts{"?got 14, want 7", "Error Trace: a_test.go:6 Error: Should be true", "refused"});
 }
 
 TEST_CASE("junit: each item of a list of failures is a failure") {
@@ -60,7 +62,35 @@ TEST_CASE("junit: each item of a list of failures is a failure") {
   CHECK(
       messages_of("<failure>thread 'w' panicked at a.rs:1:1:\nwrong\nnote: run with\nthread 'a' "
                   "panicked at a.rs:2:1:\nrefused</failure>") ==
-      Texts{"thread 'w' panicked at a.rs:1:1: wrong", "thread 'a' panicked at a.rs:2:1: refused"});
+      Texts{"?thread 'w' panicked at a.rs:1:1: wrong", "thread 'a' panicked at a.rs:2:1: refused"});
+}
+
+TEST_CASE("junit: what a test may have handled is not certainly a failure") {
+  CHECK(messages_of("<error message='refused (2 failures)&#10; try 1&#10; try 2'/>") ==
+        Texts{"?try 1", "?try 2", "refused (2 failures) try 1 try 2"});
+  CHECK(messages_of("<failure type='org.opentest4j.MultipleFailuresError' "
+                    "message='order (2 failures)&#10; 14&#10; refused'/>") ==
+        Texts{"14", "refused"});
+  CHECK(
+      messages_of("<error message='refused'>\tSuppressed: saml.AssertionException: old</error>") ==
+      Texts{"refused", "?saml.AssertionException: old"});
+  CHECK(messages_of_ctest("client.cpp:4: ERROR: retrying\nnot ok 1 - later # todo\nrefused\n") ==
+        Texts{"?retrying", "refused"});
+  CHECK(
+      messages_of_ctest("thread 'w' panicked at a.rs:1:1:\nassertion failed: x\n\n"
+                        "thread 'a' panicked at a.rs:2:1:\ncaught\n\n"
+                        "thread 'a' panicked at a.rs:3:1:\nwrong\n\n"
+                        "thread 'b' panicked at a.rs:4:1:\nrefused\n\nfailures:\n    a\n    b\n") ==
+      Texts{"thread 'w' panicked at a.rs:1:1: assertion failed: x",
+            "?thread 'a' panicked at a.rs:2:1: caught", "thread 'a' panicked at a.rs:3:1: wrong",
+            "thread 'b' panicked at a.rs:4:1: refused"});
+  const JunitFile parent =
+      parse_junit(
+          "<testsuite><testcase name='A/b'><failure message='Failed'>  a_test.go:9: refused"
+          "</failure></testcase><testcase name='A'><failure message='Failed'>  a_test.go:4: "
+          "got 2, want 3</failure></testcase></testsuite>")
+          .value();
+  CHECK(!failed_cases(parent).at(1).is_certain);
 }
 
 TEST_CASE("junit: CTest's failures are in the output of the test") {
@@ -191,6 +221,8 @@ TEST_CASE("junit: any body gives a message of one line") {
       "+-+---",
       "+---",
       "|",
+      "> ",
+      "finally:",
       "File \"",
       "\", line ",
       ", in ",

@@ -71,9 +71,23 @@ def test_group_of_outages():
 def test_wrong_assertion():
     try: assert library.is_up(), "a wrong balance"
     finally: library.call()
-def test_wrong_key():
-    try: {True: 1}[library.is_up()]
-    finally: library.call()
+def test_key_before_a_clean_up():
+    try:
+        {True: 1}[library.is_up()]
+    finally:
+        library.call()
+def test_handled_key():
+    try:
+        {}["db"]
+    except KeyError:
+        library.call()
+    finally:
+        library.call()
+def test_handled_assertion():
+    try:
+        assert library.is_up(), "not yet"
+    except AssertionError:
+        library.call()
 def test_wrong_before_a_fixture(cleaned): assert library.is_up()
 def test_wrong_in_a_group():
     if not library.is_up(): raise ExceptionGroup("Down", [library.Down("one"), ExceptionGroup("inner", [ValueError("14")])])
@@ -83,11 +97,30 @@ def test_wrong_in_a_group():
         self.write("library.py", self.LIBRARY)
         self.write("test_all.py", self.CASES)
         wrong = set(re.findall(r"def (test_wrong\w+)", self.CASES))
-        for style in ("auto", "short", "native"):
+        # Only the default style has enough source to show a `finally` or an `except`.
+        for style, more in (("auto", "test_key_before_a_clean_up"), ("short", "test_handled_assertion"),
+                            ("native", "test_handled_assertion")):
             with self.subTest(style):
                 self.describe(f"{PYTEST} --tb={style}", top='duration = "1s"\nrecovery_timeout = "9s"')
                 cases = self.result(1, [*ONE, *OUTAGE])["cases"]
-                self.assertEqual({each["name"] for each in cases if each["failed_seeds"] > 0}, wrong)
+                self.assertEqual({each["name"] for each in cases if each["failed_seeds"] > 0}, wrong | {more})
+
+    def test_a_handled_exception_only_warns(self):
+        self.write("passed.xml", junit("first_use"))
+        self.write("failed.xml", """<testsuite><testcase name="first_use"><failure message="refused">test_a.py:3: in connection
+E   KeyError: 'db'
+During handling of the above exception, another exception occurred:
+test_a.py:9: in test_first_use
+test_a.py:5: in connection
+lib.py:2: in connect
+E   refused</failure></testcase></testsuite>""")
+        command = f"{IS_UP} && cp passed.xml junit.xml || cp failed.xml junit.xml"
+        self.describe(command)
+        self.expect(0, [*ONE, *OUTAGE, "--strict"],
+                    "warning: `first_use` also reported a message that is none of the `outages`: KeyError: 'db'")
+        self.describe(command, top='duration = "1s"\nknown = ["KeyError"]')
+        output = self.expect(0, [*ONE, *OUTAGE], "KeyError: 'db'")
+        self.assertNotIn("warning", output)
 
     def test_ctest(self):
         tests = ('add_test(reaches bash -c "echo starting; : < /dev/tcp/db/6379")\nadd_test(skipped sh -c "exit 77")\n'

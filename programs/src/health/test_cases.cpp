@@ -133,7 +133,11 @@ bool TestCases::judge_cases(const RunProcesses::Client& client, const PassResult
     const std::string excuse = excuse_of(client, each);
     const bool is_excused = !outages || !excuse.empty();
     if (is_excused) list(client.section, each, excuse);
-    (is_excused ? excused : wrong).push_back(each);
+    if (each.is_certain) {
+      (is_excused ? excused : wrong).push_back(each);
+    } else if (!is_excused && !is_known(client, each)) {
+      warn_of_doubt(client, each);
+    }
   }
   if (!outages && !cases.empty()) {
     simulation_.remark([&world = simulation_.world(), &client] {
@@ -149,6 +153,18 @@ bool TestCases::judge_cases(const RunProcesses::Client& client, const PassResult
   std::erase_if(wrong, [&](const FailedCase& each) { return is_known(client, each); });
   if (!wrong.empty() && !simulation_.world().failure()) fail(client, wrong);
   return has_wrong;
+}
+
+void TestCases::warn_of_doubt(const RunProcesses::Client& client, const FailedCase& failed) {
+  list(client.section, failed, "the test may have handled it");
+  simulation_.facts().warn(
+      {.text = one_line(fmt::format(
+           "`{}` also reported a message that is none of the `outages`: {}; the test may have "
+           "handled it, so it fails no seed, but check that it is not a wrong answer",
+           failed.name, short_message(failed))),
+       .seed = simulation_.world().seed(),
+       .pattern = one_line(client.section + ": " +
+                           message_pattern(sim::without_secrets(failed.message)))});
 }
 
 std::string TestCases::invariant_of(const RunProcesses::Client& client,

@@ -40,6 +40,8 @@ class TestCases {
   // What excuses the failure, for the summary. It is empty if none of the patterns does.
   std::string excuse_of(const RunProcesses::Client& client, const FailedCase& failed);
   bool is_known(const RunProcesses::Client& client, const FailedCase& failed);
+  // For a message that is no outage, and not certainly a failure either.
+  void warn_of_doubt(const RunProcesses::Client& client, const FailedCase& failed);
   // The first case fails the run.
   void fail(const RunProcesses::Client& client, std::span<const FailedCase> failed);
   void explain(const RunProcesses::Client& client, std::span<const FailedCase> failed);

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <set>
 #include <span>
+#include <utility>
 
 #include "checks/fail_line.hpp"
 #include "message_lines.hpp"
@@ -19,7 +20,7 @@ namespace {
 constexpr std::string_view decimal_digits = "0123456789";
 
 // What a Go test has logged, up to its panic. Each entry begins with its place in the source.
-Messages entries_of_go(const TextLines& lines) {
+std::vector<std::string> entries_of_go(const TextLines& lines) {
   std::vector<TextLines> entries;
   std::size_t entry_indent = std::string_view::npos;
   for (const std::string_view line : lines) {
@@ -40,22 +41,33 @@ Messages entries_of_go(const TextLines& lines) {
       entries.back().push_back(text);
     }
   }
-  Messages messages;
+  std::vector<std::string> messages;
+  messages.reserve(entries.size());
   for (const TextLines& entry : entries) messages.push_back(as_message(entry));
   return messages;
 }
 
-// Go does not mark which entries are errors. Those of testify are, and so are those in the
-// conventional form of a comparison: "got 14, want 7".
-bool is_error_of_go(const std::string& entry) {
+// Go does not mark which entries are errors, except for a panic. Those of testify are known by
+// their form.
+bool is_error_of_go(std::string_view entry) {
+  return entry.starts_with("Error Trace:") || entry.starts_with("panic: ");
+}
+
+// "got 14, want 7" is the conventional form of an error, but a test also logs its progress so.
+bool is_comparison(const std::string& entry) {
   const std::string lower = sim::traffic::lower_case(entry);
   const TextLines words = sim::fields_between(lower, " ,;:()");
   const auto has_any = [&words](std::initializer_list<std::string_view> wanted) {
     return std::ranges::find_first_of(words, wanted) != words.end();
   };
-  return entry.starts_with("Error Trace:") ||
-         (has_any({"want", "wanted", "expect", "expected"}) &&
-          has_any({"got", "but", "have", "actual", "received", "="}));
+  return has_any({"want", "wanted", "expect", "expected"}) &&
+         has_any({"got", "but", "have", "actual", "received", "="});
+}
+
+// For an entry that has not ended its test.
+void add_entry_of_go(std::string entry, Messages& to) {
+  const bool is_error = is_error_of_go(entry);
+  if (is_error || is_comparison(entry)) to.push_back({std::move(entry), is_error});
 }
 
 // "Multiple Failures (2 failures)" of JUnit 5 and AssertJ, and the like of TestNG, NUnit and RSpec.
@@ -67,6 +79,20 @@ bool is_heading_of_failures(std::string_view line) {
          (line.starts_with("Got ") && line.contains(" failure") && line.ends_with(':'));
 }
 
+// Whether the heading is that of a test framework. Any error can end with "(3 failures)", and then
+// list the tries of a request.
+bool is_heading_of_framework(std::string_view line, std::string_view type) {
+  const auto has_any = [](std::string_view text, std::initializer_list<std::string_view> parts) {
+    return std::ranges::any_of(parts,
+                               [text](std::string_view each) { return text.contains(each); });
+  };
+  const std::initializer_list<std::string_view> classes{"MultipleFailures", "MultiCauseException",
+                                                        "MultipleExpectationsNotMetError"};
+  return has_any(type, classes) || has_any(line, classes) ||
+         has_any(line, {"Multiple Failures", "Multiple failures", " assertions failed:",
+                        " asserts failed:", " failures:", " other error", " failure aggregation"});
+}
+
 // "1) ", "1.2) " or "-- failure 1 --"
 bool is_numbered_item(std::string_view line) {
   line = without_blanks(line);
@@ -76,25 +102,27 @@ bool is_numbered_item(std::string_view line) {
 }
 
 // The items of a message that lists several failures. Without numbers, each is indented.
-Messages listed_failures(std::span<const std::string_view> lines) {
+Messages listed_failures(std::span<const std::string_view> lines, std::string_view type) {
   constexpr std::size_t heading_within = 3;
   const auto start = lines.first(std::min(lines.size(), heading_within));
   const auto heading = std::ranges::find_if(start, is_heading_of_failures);
   if (heading == start.end()) return {};
+  const bool is_certain = is_heading_of_framework(*heading, type);
   lines = lines.subspan(static_cast<std::size_t>(heading - start.begin()) + 1);
   const bool is_numbered = std::ranges::any_of(lines, is_numbered_item);
   const auto begins_item = is_numbered ? &is_numbered_item : &begins_with_blank;
   Messages items;
   for (auto item = std::ranges::find_if(lines, begins_item); item != lines.end();) {
     const auto end = std::find_if(item + 1, lines.end(), begins_item);
-    items.push_back(as_message({item, end}));
+    items.push_back({as_message({item, end}), is_certain});
     item = end;
   }
   return items;
 }
 
 // JUnit 5 adds the failure of an `@AfterEach` to that of the test. Libraries also use suppressed
-// exceptions for the details of one error, so only assertions count.
+// exceptions for the details of one error, so only assertions count. A library's own class can have
+// "Assertion" in its name too, but those of Java's test frameworks are not exceptions.
 void add_suppressed_assertions(const TextLines& body, Messages& to) {
   constexpr std::string_view label = "Suppressed: ";
   for (std::string_view line : body) {
@@ -103,7 +131,7 @@ void add_suppressed_assertions(const TextLines& body, Messages& to) {
     line.remove_prefix(label.size());
     const std::string_view type = line.substr(0, line.find(':'));
     if (type.contains("Assert") || type.ends_with("ComparisonFailure"))
-      to.push_back(as_message({&line, 1}));
+      to.push_back({as_message({&line, 1}), !type.ends_with("Exception")});
   }
 }
 
@@ -134,11 +162,15 @@ std::string last_message(const JunitFile::Failure& failure, TextLines body) {
     return (is_exception && !failure.message.contains(failure.type) ? failure.type + ": " : "") +
            as_message(lines);
   }
-  if (Messages entries = entries_of_go(body); !entries.empty()) return std::move(entries.back());
+  if (auto entries = entries_of_go(body); !entries.empty()) return std::move(entries.back());
   std::erase_if(body, [](std::string_view each) {
     return each.starts_with("=== ") || without_blanks(each).starts_with("--- FAIL");
   });
   return as_message({body.begin(), std::ranges::find_if(body, is_stack_frame)});
+}
+
+bool has_certain(const Messages& messages) {
+  return std::ranges::any_of(messages, &Message::is_certain);
 }
 
 // CTest's own message only says how the program has ended. Without a report of a framework, the
@@ -146,25 +178,27 @@ std::string last_message(const JunitFile::Failure& failure, TextLines body) {
 Messages failures_of_ctest(const JunitFile::Failure& failure, const std::string& own_message) {
   const TextLines lines = lines_in(*failure.output);
   Messages messages = printed_failures(lines);
-  if (own_message == "Timeout") messages.push_back(own_message);
-  if (!messages.empty()) return messages;
+  if (own_message == "Timeout") messages.push_back({own_message});
+  if (has_certain(messages)) return messages;
   const TextLines printed = lines_with_text(*failure.output);
-  if (printed.empty()) return {own_message};
-  return python_failures(printed, as_message(std::span(printed).last(1)));
+  if (printed.empty()) return {{own_message}};
+  std::ranges::move(python_failures(printed, as_message(std::span(printed).last(1))),
+                    std::back_inserter(messages));
+  return messages;
 }
 
 // The messages of all failures that one element reports, in their order.
 Messages failures_in(const JunitFile::Failure& failure, const TextLines& body,
                      const std::string& last) {
   if (failure.is_of_ctest) return failures_of_ctest(failure, last);
-  Messages messages = listed_failures({body.begin(), std::ranges::find_if(body, is_stack_frame)});
-  if (messages.empty()) messages = listed_failures(lines_with_text(failure.message));
+  Messages messages =
+      listed_failures({body.begin(), std::ranges::find_if(body, is_stack_frame)}, failure.type);
+  if (messages.empty()) messages = listed_failures(lines_with_text(failure.message), failure.type);
   if (messages.empty() && last.starts_with("thread '")) messages = rust_panics(body);
-  if (!messages.empty()) return messages;
-  if (Messages entries = has_own_message(failure) ? Messages() : entries_of_go(body);
-      !entries.empty()) {
+  if (has_certain(messages)) return messages;
+  if (auto entries = entries_of_go(body); !entries.empty() && !has_own_message(failure)) {
     entries.pop_back();
-    std::ranges::copy_if(entries, std::back_inserter(messages), is_error_of_go);
+    for (std::string& entry : entries) add_entry_of_go(std::move(entry), messages);
   }
   std::ranges::move(python_failures(body, last), std::back_inserter(messages));
   add_suppressed_assertions(body, messages);
@@ -187,14 +221,13 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
     const auto child = names.lower_bound(prefix);
     if (each.message == "Failed" && !each.is_of_ctest && child != names.end() &&
         child->starts_with(prefix)) {
-      std::erase_if(messages, [](const std::string& message) {
-        return !message.starts_with("panic: ") && !is_error_of_go(message);
-      });
+      for (Message& message : std::exchange(messages, {}))
+        add_entry_of_go(std::move(message.text), messages);
     }
-    const bool is_replaced = std::ranges::count(messages, last) == 0;
-    for (std::string& message : messages) {
-      cases.push_back({each.name, std::move(message), each.class_name, &each,
-                       is_replaced ? std::optional(last) : std::nullopt});
+    const bool is_replaced = std::ranges::count(messages, last, &Message::text) == 0;
+    for (Message& message : messages) {
+      cases.push_back({each.name, std::move(message.text), each.class_name, &each,
+                       is_replaced ? std::optional(last) : std::nullopt, message.is_certain});
     }
   }
   return cases;

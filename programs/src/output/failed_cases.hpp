@@ -2,7 +2,9 @@
 
 // Finds the message of each failure of a test case. Runners put it in different places, beside
 // source code, stacks and logs, which mention timeouts and statuses of their own. One case can have
-// several failures, such as a failed assertion and then a failed clean-up.
+// several failures, such as a failed assertion and then a failed clean-up. The message
+// with which a case has ended is always a failure. An earlier one is only certain if the runner or
+// the test has marked it as one.
 
 #include <optional>
 
@@ -18,6 +20,7 @@ struct FailedCase {
   const JunitFile::Failure* source = nullptr;  // null if it stands for the whole command
   // The runner's own summary, if `message` replaces it. Patterns of `known` can match both.
   std::optional<std::string> summary = {};
+  bool is_certain = true;  // as in `Message`
 };
 
 // The result points into the file.

@@ -10,7 +10,14 @@
 namespace piccolo::programs {
 
 using TextLines = std::vector<std::string_view>;
-using Messages = std::vector<std::string>;
+
+// The message of one failure of a case.
+struct Message {
+  std::string text;
+  // False if the test may have dealt with it, as with a handled exception or a progress line.
+  bool is_certain = true;
+};
+using Messages = std::vector<Message>;
 
 // Keeps the empty lines.
 TextLines lines_in(std::string_view text);

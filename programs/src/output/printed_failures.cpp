@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <ranges>
+#include <set>
+#include <utility>
 
 #include "checks/fail_line.hpp"
+#include "trace/traffic/words.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -101,22 +105,55 @@ Reported report_of_panic(Rest lines) {
 
 Reported report_of_script(Rest lines) {
   const std::string_view line = without_blanks(lines.front());
-  if (!line.starts_with("FAIL: ") && !line.starts_with("FAILED: ") && !line.starts_with("not ok "))
+  // TAP's directives mark a failure that is expected.
+  const std::string lower = line.starts_with("not ok ") ? sim::traffic::lower_case(line) : "";
+  const bool is_of_tap = !lower.empty() && !lower.contains(" # todo") && !lower.contains(" # skip");
+  if (!line.starts_with("FAIL: ") && !line.starts_with("FAILED: ") && !is_of_tap)
     return std::nullopt;
   return as_message(lines.first(1));
 }
 
+// "main" for the message "thread 'main' panicked at ..."; nothing for other messages.
+std::optional<std::string_view> thread_of_panic(std::string_view message) {
+  constexpr std::string_view start = "thread '";
+  if (!message.starts_with(start)) return std::nullopt;
+  message.remove_prefix(start.size());
+  return message.substr(0, message.find('\''));
+}
+
+// Rust also prints a panic that the test catches, or that only ends a thread which the test does
+// not need. An assertion is certain, and so is the last panic of the program or of a test's own
+// thread. `cargo test` lists the names of those threads at its end, each on a line of its own.
+void doubt_earlier_panics(const TextLines& lines, Messages& messages) {
+  std::set<std::string_view> running{"main"};
+  for (const std::string_view line : lines) running.insert(without_blanks(line));
+  bool is_last = true;
+  for (Message& each : messages | std::views::reverse) {
+    const auto thread = thread_of_panic(each.text);
+    if (!thread) continue;
+    const bool has_ended_test = running.erase(*thread) > 0;
+    each.is_certain = std::exchange(is_last, false) || has_ended_test ||
+                      each.text.contains("assertion failed") || each.text.contains("assertion `");
+  }
+}
+
 Messages reports_in(const TextLines& lines, std::span<Reported (*const)(Rest)> readers) {
+  // Without doctest's heading, `client.cpp:12: ERROR: retrying` can as well be a line of a log.
+  const bool is_of_doctest = std::ranges::any_of(lines, [](std::string_view each) {
+    return each.starts_with("TEST CASE:") || each.starts_with("[doctest] ") ||
+           each.ends_with(" is NOT correct!");
+  });
   Messages messages;
   for (std::size_t at = 0; at < lines.size(); ++at) {
     const Rest rest = Rest(lines).subspan(at, std::min(lines.size() - at, report_lines_max));
     for (const auto read : readers) {
       Reported message = read(rest);
       if (!message) continue;
-      messages.push_back(std::move(*message));
+      messages.push_back({std::move(*message), read != &report_of_doctest || is_of_doctest});
       break;
     }
   }
+  doubt_earlier_panics(lines, messages);
   return messages;
 }
 

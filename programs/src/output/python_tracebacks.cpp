@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <ranges>
+#include <span>
 #include <utility>
 
 #include "checks/fail_line.hpp"
@@ -18,7 +20,13 @@ constexpr std::string_view explicit_chain =
 struct PythonFrame {
   std::string_view file;
   std::string_view function;
-  bool operator==(const PythonFrame&) const = default;
+  // The lines that begin the blocks around its current line, such as `finally:`. Only pytest's long
+  // form has that much source.
+  TextLines blocks = {};
+
+  bool operator==(const PythonFrame& other) const noexcept {
+    return file == other.file && function == other.function;
+  }
 };
 
 // One exception of a chain.
@@ -67,20 +75,40 @@ std::string_view defined_function(std::string_view line) {
   return {};
 }
 
+// `source` ends with the line that pytest has marked with `>`. The blocks are found by indentation.
+TextLines blocks_around(std::span<const std::string_view> source) {
+  TextLines blocks;
+  std::size_t indent = source.back().find_first_not_of(" >");
+  for (const std::string_view line : source | std::views::reverse) {
+    const std::size_t own_indent = line.find_first_not_of(" >");
+    // Neither a comment nor the bracket that closes a long header begins a block.
+    if (own_indent >= indent || line[own_indent] == '#' || line[own_indent] == ')') continue;
+    if (own_indent == 0 || !defined_function(line).empty()) break;
+    blocks.push_back(line.substr(own_indent));
+    indent = own_indent;
+  }
+  return blocks;
+}
+
 std::vector<PythonException> split_chain(const TextLines& lines) {
   std::vector<PythonException> chain(1);
   std::string_view function;
+  std::optional<TextLines> blocks;
   for (const std::string_view line : lines) {
     if (line == implicit_chain || line == explicit_chain) {
       chain.back().is_explicit_cause = line == explicit_chain;
       chain.emplace_back();
       function = {};
+      blocks.reset();
       continue;
     }
     chain.back().lines.push_back(line);
     std::optional<PythonFrame> frame = native_frame(line);
     if (!frame) frame = pytest_frame(line, function);
-    if (frame) chain.back().frames.push_back(*frame);
+    if (line.starts_with("> ") && !blocks) blocks = blocks_around(chain.back().lines);
+    if (frame)
+      chain.back().frames.push_back(
+          {frame->file, frame->function, std::exchange(blocks, {}).value_or(TextLines())});
     if (frame || line.starts_with("_ _ _")) function = {};
     if (function.empty()) function = defined_function(line);
   }
@@ -135,10 +163,46 @@ bool is_separate_failure(const PythonException& earlier, const std::string& mess
          (test && std::ranges::count(earlier.frames, test->file, &PythonFrame::file) > 0);
 }
 
+// The blocks around the code that was running when the next exception was raised, in the function
+// that had caught the first exception of `chain`. They are empty if the traceback does not show
+// them.
+TextLines blocks_of_handler(std::span<const PythonException> chain) {
+  if (chain.front().frames.empty()) return {};
+  for (const PythonException& later : chain.subspan(1)) {
+    const auto found = std::ranges::find(later.frames, chain.front().frames.front());
+    if (found != later.frames.end()) return found->blocks;
+  }
+  return {};
+}
+
+// Whether the test would have ended with the first exception of `chain`, had the next one not come.
+bool was_leaving_test(std::span<const PythonException> chain,
+                      const std::optional<PythonFrame>& test) {
+  const auto may_handle = [](std::string_view block) {
+    return block.starts_with("except") || block.starts_with("try:") || block.starts_with("with ") ||
+           block.starts_with("async with ");
+  };
+  const TextLines blocks = blocks_of_handler(chain);
+  // A block inside the `finally` cannot handle the earlier exception, but it can have its own.
+  const auto clean_up = std::ranges::find_if(
+      blocks, [](std::string_view each) { return each.starts_with("finally:"); });
+  const auto is_handler = [](std::string_view each) { return each.starts_with("except"); };
+  return clean_up != blocks.end() && chain.front().frames.front() == test &&
+         std::none_of(blocks.begin(), clean_up, is_handler) &&
+         std::none_of(clean_up, blocks.end(), may_handle);
+}
+
+bool is_handled_assertion(std::span<const PythonException> chain) {
+  return std::ranges::any_of(blocks_of_handler(chain), [](std::string_view each) {
+    return each.starts_with("except") && each.contains("AssertionError");
+  });
+}
+
 // Python shows groups to a depth of 10.
 // NOLINTNEXTLINE(misc-no-recursion): `depth` bounds it
 void add_python_failures(const TextLines& lines, std::optional<std::string> last,
-                         std::optional<PythonFrame> test, int depth, Messages& to) {
+                         std::optional<PythonFrame> test, bool is_last_certain, int depth,
+                         Messages& to) {
   constexpr int depth_max = 12;
   const std::vector<PythonException> chain = split_chain(lines);
   if (!test && !chain.back().frames.empty()) test = chain.back().frames.front();
@@ -146,11 +210,14 @@ void add_python_failures(const TextLines& lines, std::optional<std::string> last
     const bool is_last = at + 1 == chain.size();
     std::string message = is_last && last ? *last : message_of_exception(chain[at].lines);
     if (!is_last && !is_separate_failure(chain[at], message, chain[at + 1], test)) continue;
+    const auto rest = std::span(chain).subspan(at);
+    const bool is_certain = (is_assertion_message(message) && !is_handled_assertion(rest)) ||
+                            (is_last ? is_last_certain : was_leaving_test(rest, test));
     const std::vector<TextLines> members =
         depth < depth_max ? members_of_group(chain[at].lines) : std::vector<TextLines>();
-    if (members.empty()) to.push_back(std::move(message));
+    if (members.empty()) to.push_back({std::move(message), is_certain});
     for (const TextLines& member : members)
-      add_python_failures(member, std::nullopt, test, depth + 1, to);
+      add_python_failures(member, std::nullopt, test, is_certain, depth + 1, to);
   }
 }
 
@@ -158,7 +225,7 @@ void add_python_failures(const TextLines& lines, std::optional<std::string> last
 
 Messages python_failures(const TextLines& lines, std::string last) {
   Messages messages;
-  add_python_failures(lines, std::move(last), std::nullopt, 0, messages);
+  add_python_failures(lines, std::move(last), std::nullopt, true, 0, messages);
   return messages;
 }
 
