@@ -68,7 +68,7 @@ Program checked(sim::Simulation& simulation, posix::Executable program) {
   program.line_buffered = true;
   // Only the start tells which process this is. `attach` has already added all but the nodes.
   return [&checks, start = posix::executable(std::move(program))](Env& env) {
-    checks.add(piccolo::program_events::process_of(env), Checks::Source::client);
+    checks.add_if_node(piccolo::program_events::process_of(env));
     return start(env);
   };
 }

@@ -1,8 +1,10 @@
 // A world whose executables are the scripts `node`, `a` and `final` of the working directory.
-// Without `final`, it does not ask for checks. With a file `count`, it is not deterministic.
+// Without `final`, it does not ask for checks, unless a file `checked` asks for those of the node.
+// With a file `count`, it is not deterministic.
 
 #include <filesystem>
 #include <string>
+#include <utility>
 
 #include "piccolo/programs/checks.hpp"
 #include "piccolo/sim/run.hpp"
@@ -21,7 +23,9 @@ posix::Executable script(const char* path) {
 }
 
 void build(sim::Simulation& simulation) {
-  simulation.add_node(simulation.add_host("db"), "db", posix::executable(script("node")));
+  Program node = std::filesystem::exists("checked") ? programs::checked(simulation, script("node"))
+                                                    : posix::executable(script("node"));
+  simulation.add_node(simulation.add_host("db"), "db", std::move(node));
   if (!std::filesystem::exists("final")) {
     simulation.add_client("a", posix::executable(script("a")));
     return;

@@ -15,10 +15,13 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/posix/check_files.hpp"
+#include "run/run_facts.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
+
+constexpr std::size_t shown_characters_max = 100;  // of a line in a message
 
 thread_local Checks* newest_checks = nullptr;
 
@@ -96,6 +99,12 @@ void Checks::add(ProcessId process, Source source, const sim::ProgramSection* se
   if (section != nullptr && section->on.empty()) sights_.add_client_with_own_host(process);
   if (++judge_.clients == 1 && mode_ == Mode::programs)
     simulation_.progress([this] { return acknowledged_; });
+}
+
+void Checks::add_if_node(ProcessId process) {
+  if (printers_.contains(process)) return;
+  nodes_.insert(process);
+  add(process, Source::client);
 }
 
 // Silence passes `@fail`, and only that.
@@ -287,8 +296,8 @@ std::optional<std::string> Checks::check_in(ProcessId process, const ProgramLine
   std::optional<std::string> text = check_text_of(line.text);
   if (line.is_in_checks_file) {
     if (!text && line.end == ProgramLine::End::newline && !without_blanks(line.text).empty())
-      reject(process, "wrote to PICCOLO_CHECKS", line.text,
-             "this file is only for checks, such as `@acked NAME VALUE`");
+      reject_unless_node(process, "wrote to PICCOLO_CHECKS", line.text,
+                         "this file is only for checks, such as `@acked NAME VALUE`");
     return text;
   }
   if (!text) {
@@ -334,8 +343,9 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
                               " began an `@` line and did not end it; it does not count, so print "
                               "each check with its newline in one write");
     case ProgramLine::End::too_long:
-      return reject(process, "printed", *text,
-                    "a line can have 4 MiB; print shorter values, or several `@has` lines");
+      return reject_unless_node(
+          process, "printed", *text,
+          "a line can have 4 MiB; print shorter values, or several `@has` lines");
   }
 }
 
@@ -343,6 +353,7 @@ void Checks::take_check(ProcessId process, const Printer& printer, std::string_v
   LineOrigin origin = origin_of(process);
   origin.is_final = printer.source == Source::final;
   origin.is_stopping = printer.is_stopping;
+  const std::string_view verb = printer.source == Source::log ? "logged a line for" : "printed";
   try {
     const CheckRow* const row = find_check_row(text);
     if (row == nullptr || !row->lists_final_state) refuse_sdk_banner(text);
@@ -351,9 +362,10 @@ void Checks::take_check(ProcessId process, const Printer& printer, std::string_v
     warn_if_joined(process, *line);
     apply(origin, *line);
     note_progress(origin, printer.source, *line->row);
+  } catch (const BeyondLimit& error) {
+    reject(process, verb, text, error.what());
   } catch (const BadLine& error) {
-    reject(process, printer.source == Source::log ? "logged a line for" : "printed", text,
-           error.what());
+    reject_unless_node(process, verb, text, error.what());
   }
 }
 
@@ -395,11 +407,23 @@ void Checks::note_progress(const LineOrigin& origin, Source source, const CheckR
                  [this] { return has_progress_; });
 }
 
+void Checks::reject_unless_node(ProcessId process, std::string_view verb, std::string_view line,
+                                std::string_view why) {
+  if (!nodes_.contains(process)) return reject(process, verb, line, why);
+  if (std::exchange(outputs_[process].has_malformed_line, true)) return;
+  // The lines differ from seed to seed, so the pattern gives each node one warning.
+  const std::string& who = judge_.who(process);
+  simulation_.facts().warn(
+      {.text = fmt::format("{} {} `{}`, which is ignored; if it is meant as a check: {}", who, verb,
+                           sim::cut_line(line, shown_characters_max), why),
+       .seed = simulation_.world().seed(),
+       .pattern = "malformed checks of " + who});
+}
+
 void Checks::reject(ProcessId process, std::string_view verb, std::string_view line,
                     std::string_view why) {
-  constexpr std::size_t characters_max = 100;
   std::string text = fmt::format("{} {} `{}`: {}", judge_.who(process), verb,
-                                 sim::cut_line(line, characters_max), why);
+                                 sim::cut_line(line, shown_characters_max), why);
   if (mode_ != Mode::implicit) return simulation_.reject(std::move(text));
   if (!std::exchange(has_bad_line_, true))
     simulation_.expect_in_some_run(std::move(text), [] { return false; });

@@ -51,6 +51,10 @@ class Checks final : public Observer {
   // their users' data. A second call for a process does nothing. `section` is that of a
   // `[client.NAME]`, and must outlive the run.
   void add(ProcessId process, Source source, const sim::ProgramSection* section = nullptr);
+  // For a program in `programs::checked`. Unless it has been added, it is a node, which may also
+  // log its users' data. Its checks count like those of a client, but its other `@` lines only
+  // warn.
+  void add_if_node(ProcessId process);
   // Applies the `log_checks` of the section, which must outlive the run, or refuses them.
   void add_log(ProcessId process, const sim::ProgramSection& section);
   // Whether `final` must run again although it has exited with 0, because its values have not
@@ -77,6 +81,7 @@ class Checks final : public Observer {
     std::size_t bytes = 0;
     bool has_lost_checks = false;
     bool has_unclear_line = false;
+    bool has_malformed_line = false;
   };
   struct Instance {
     decltype(CheckRow::Handler::create) create = nullptr;
@@ -108,6 +113,8 @@ class Checks final : public Observer {
   void finish_attempt(ProcessId final);
   void note_progress(const LineOrigin& origin, Source source, const CheckRow& row);
   void end(ProcessId process);
+  void reject_unless_node(ProcessId process, std::string_view verb, std::string_view line,
+                          std::string_view why);
   void reject(ProcessId process, std::string_view verb, std::string_view line,
               std::string_view why);
 
@@ -127,6 +134,7 @@ class Checks final : public Observer {
   std::map<const sim::ProgramSection::LogCheck*, std::uint64_t> matches_;
   std::map<ProcessId, Output> outputs_;
   std::set<ProcessId> reporters_;
+  std::set<ProcessId> nodes_;       // see `add_if_node`
   std::uint64_t acknowledged_ = 0;  // operations, after the set-up
   bool has_bad_line_ = false;
   bool needs_progress_ = false;

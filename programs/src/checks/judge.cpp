@@ -51,7 +51,7 @@ void Judge::evaluated(std::string_view check, const LineOrigin& origin, bool is_
 void Judge::count_name(const std::string& name) {
   constexpr std::size_t names_max = 1000;
   if (names_.insert(name).second && names_.size() > names_max)
-    throw BadLine("a run can have 1,000 different NAMEs; use one NAME for many values");
+    throw BeyondLimit("a run can have 1,000 different NAMEs; use one NAME for many values");
 }
 
 void Judge::count_stored(std::size_t bytes) {
@@ -64,7 +64,7 @@ void Judge::count_text(std::size_t bytes) {
   constexpr std::size_t stored_bytes_max = std::size_t{64} << 20U;
   stored_bytes_ += bytes;
   if (stored_ <= stored_max && stored_bytes_ <= stored_bytes_max) return;
-  throw BadLine(
+  throw BeyondLimit(
       "a run can have 1,000,000 acknowledged values and calls, with 64 MiB of text; make the "
       "clients sleep between operations, or print shorter values");
 }

@@ -34,6 +34,12 @@ class BadLine : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// The line is a valid check, but the run cannot store any more.
+class BeyondLimit : public BadLine {
+ public:
+  using BadLine::BadLine;
+};
+
 // A verdict that may still be withdrawn; the members are those of `Judge::fail`.
 struct CheckFailure {
   std::string name;
@@ -64,7 +70,7 @@ class Judge {
   void require(std::string untested, sim::Condition is_met) const;
   // Counts one evaluation for the summary. Without `is_compared`, it only lists the check.
   void evaluated(std::string_view check, const LineOrigin& origin, bool is_compared) const;
-  // These count towards the limits of a run, and throw `BadLine` beyond them.
+  // These count towards the limits of a run, and throw `BeyondLimit`.
   void count_name(const std::string& name);
   void count_stored(std::size_t bytes);  // a value or a call
   void count_text(std::size_t bytes);    // more bytes of one

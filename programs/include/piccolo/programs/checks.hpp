@@ -18,8 +18,8 @@
 namespace piccolo::programs {
 
 // Like `posix::executable`, but the program writes each line at once, and gets $PICCOLO_CHECKS and
-// the variables of Antithesis. Its `@` lines count, also if it is a node. It uses
-// `Simulation::world`, so set the options before.
+// the variables of Antithesis. Its `@` lines count. If it is a node, an `@` line that is not a
+// well-formed check only causes a warning. It uses `Simulation::world`, so set the options before.
 Program checked(sim::Simulation& simulation, posix::Executable program);
 
 // Adds the helper `final`, which prints `@has`, on a host of that name. It starts when the faults
