@@ -308,8 +308,8 @@ class Routes(ChecksTest):
 
 
 class World(ChecksTest):
-    def run_world(self, code, text):
-        done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "sim", *ONE, "--faults", "none", "--duration", "1s"],
+    def run_world(self, code, text, flags=("--faults", "none")):
+        done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "sim", *ONE, *flags, "--duration", "1s"],
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         self.assertEqual(done.returncode, code, done.stdout)
         self.assertIn(text, done.stdout)
@@ -326,6 +326,51 @@ class World(ChecksTest):
                                   (3, "exit 9", "its last exit code was 9")):
             self.system("echo @acked s 1 >> $PICCOLO_CHECKS", final=final)
             self.run_world(code, text)
+
+    def test_only_the_well_formed_checks_of_a_node_count(self):
+        self.write("checked", "")
+        for code, line, text in ((0, "@agree with you, see you at noon", "warning: db printed `@agree with you, see you"),
+                                 (0, "@has anyone seen it", "which is ignored"), (0, "@return 5", "which is ignored"),
+                                 (1, "@fail lost: x", "failed `lost`")):
+            self.system("true", node=lines("@reached start", line) + "\nexec sleep 1000")
+            self.run_world(code, text, ["--faults", "none", "--strict"])
+        self.system(lines("@agree with you, see you at noon"))
+        self.run_world(2, "too many fields")
+
+    def test_the_faults_and_the_output_are_not_in_the_detail(self):
+        self.system("sleep 0.5; echo @fail lost: x")
+        self.run_world(1, "fault: kill db", ["--fault", "100ms kill db, restart in 100ms", "--jsonl", "log.jsonl"])
+        failure = json.loads(Path("log.jsonl").read_text().splitlines()[1])
+        self.assertEqual(failure["detail"], "a: x")
+        self.assertRegex(failure["explanation"], r"(?s)^a: x\n.*fault: kill db.*last lines of a")
+        merged = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "merge", "log.jsonl"],
+                                stdout=subprocess.PIPE, text=True, check=False)
+        self.assertIn("fault: kill db", merged.stdout)
+
+    def connect(self, to, listens="", protocol="tcp"):
+        """The client tries once, after 300 ms. The server begins to listen after 100 ms."""
+        self.write("checked", "")
+        socket = "perl -MIO::Socket::INET -e '$it = IO::Socket::INET->new(Proto => q(%s), %s); %s'"
+        backlog = ", Listen => 9" if protocol == "tcp" else ""
+        self.system("sleep 0.3; " + socket % (protocol, f"PeerAddr => q({to}), Timeout => 0.2", "$it and $it->send(1)"),
+                    node="sleep 0.1; exec " + socket % (protocol, f"LocalAddr => q({listens or '0.0.0.0'}:7000){backlog}",
+                                                        "$it->recv($_, 9); sleep 1000"))
+
+    def test_a_connection_that_a_fault_has_prevented_is_no_wrong_address(self):
+        self.connect("db:7000")
+        for fault in ("0s db refuses connections for 1s", "0s drop all packets a -> db for 1s", "200ms kill db, restart in 500ms",
+                      "200ms stop db, restart in 500ms", "0s name db is unknown for 1s"):
+            with self.subTest(fault):
+                self.run_world(0, "passed", ["--fault", fault])
+        self.connect("db:7000", protocol="udp")
+        self.run_world(0, "passed", ["--fault", "0s drop all packets a -> db for 1s"])
+
+    def test_a_fault_does_not_excuse_a_wrong_address(self):
+        for to, listens in (("db:7001", ""), ("bd:7000", ""), ("localhost:7000", ""), ("10.9.9.9:7000", ""),
+                            ("db:7000", "127.0.0.1")):
+            with self.subTest(to):
+                self.connect(to, listens)
+                self.run_world(6, "the clients got nowhere", ["--fault", "200ms kill db, restart in 500ms"])
 
 
 class BadInput(ChecksTest):

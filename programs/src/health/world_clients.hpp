@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "checks/checks.hpp"
+#include "failed_connects.hpp"
 #include "piccolo/sim/simulation.hpp"
 
 namespace piccolo::programs {
@@ -24,8 +25,12 @@ class WorldClients final : public Observer {
   bool has_result() const;
 
  private:
-  void connecting(ProcessId process, const Endpoint& /*remote*/) override { tried(process); }
-  void name_unknown(ProcessId process, std::string_view /*name*/) override { tried(process); }
+  void listening(ProcessId process, const Endpoint& local) override;
+  void connecting(ProcessId process, const Endpoint& remote) override;
+  void connect_failed(ProcessId process, const Endpoint& remote,
+                      const std::error_code& error) override;
+  void name_unknown(ProcessId process, std::string_view name) override;
+  void settled() override;
   void connected(const StreamEnd& end) override { has_connected_ |= is_client(end.process); }
   void accepted(const StreamEnd& end) override { has_connected_ |= is_client(end.process); }
   void datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,
@@ -36,14 +41,18 @@ class WorldClients final : public Observer {
   void program_exited(ProcessId process, int code) override;
 
   bool is_client(ProcessId process) const noexcept { return process >= nodes_ && process < end_; }
-  void tried(ProcessId process);
+  // After a connection has succeeded, it only matters that a client has tried at all.
+  bool is_recorded(ProcessId process) const noexcept {
+    return is_client(process) && !(has_connected_ && failures_.has_any());
+  }
+  void require_connection();
 
   sim::Simulation& simulation_;
   const Checks& checks_;
   const std::size_t nodes_;
   const std::size_t end_;
   std::set<ProcessId> stopping_;
-  bool has_tried_ = false;
+  FailedConnects failures_;
   bool has_connected_ = false;
   bool has_succeeded_ = false;
 };

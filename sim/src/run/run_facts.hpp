@@ -88,6 +88,8 @@ struct RunFacts {
 
   // ---- set by the world, and called after the run ----
 
+  // Adds the requirements for which only the whole run shows whether they apply.
+  std::function<void()> add_requirements;
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;
   std::function<Timeout()> explain_timeout;
   std::function<std::vector<RunMarks::Loss>()> destroyed_messages;

@@ -39,6 +39,7 @@ Failure::Section published_states(const World& world) {
 }  // namespace
 
 RunTotals Simulation::Impl::measure() {
+  if (facts.add_requirements) facts.add_requirements();
   RunTotals totals;
   evidence.add_to(totals, seed, [this](std::string_view source, std::string_view name) {
     fail_or_rethrow(source, name);
