@@ -88,6 +88,48 @@ struct Follow {
   auto fields() { return std::tie(from); }
 };
 
+// Types in which `field_names` or `fields` means something else.
+struct OneField {
+  int value = 0;
+  auto fields() { return std::tie(value); }
+};
+struct WithDataMember : OneField {
+  std::vector<std::string> field_names;
+};
+struct WithVariable : OneField {
+  static std::vector<std::string> field_names;
+};
+struct WithoutDefinition : OneField {
+  static const std::array<const char*, 1> field_names;
+};
+struct WithFunction : OneField {
+  static std::vector<std::string> field_names();
+};
+struct WithType : OneField {
+  using field_names = std::array<const char*, 1>;
+};
+class WithPrivate : public OneField {
+  [[maybe_unused]] static constexpr std::array field_names{"secret"};
+};
+struct WithNumbers : OneField {
+  static constexpr std::array field_names{1};
+};
+struct WithOtherFields {  // it would have its own `Codec`
+  static constexpr std::array field_names{"value"};
+  const WithOtherFields& fields();
+};
+
+template <class... Message>
+bool has_no_names() {
+  return (rpc::detail::shape_of<Message>()(0, 0).name.empty() && ...);
+}
+
+TEST_CASE("a `field_names` that does not have the documented form is ignored") {
+  CHECK(has_no_names<WithDataMember, WithVariable, WithoutDefinition, WithFunction, WithType,
+                     WithPrivate, WithNumbers, WithOtherFields>());
+  CHECK(!has_no_names<Entry>());
+}
+
 Task<void> follow(const Follow& /*request*/, rpc::ServerStream<Follow>& stream) {
   const std::vector<Entry> entries(1);
   co_await stream.send(entries);
