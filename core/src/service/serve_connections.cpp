@@ -23,9 +23,8 @@ using Serve = std::function<Task<void>(Stream)>;
 
 // Short, because a session that only ends when it is canceled delays each stop by this time.
 constexpr Duration default_grace = std::chrono::milliseconds(500);
-// A client that has just connected expects an answer. HTTP clients only retry on a connection that
-// they have used before.
-constexpr Duration first_request_wait = std::chrono::milliseconds(500);
+// However long the grace period is, a drain waits less than this for first requests.
+constexpr Duration first_requests_max = std::chrono::seconds(1);
 
 class StreamServer {
  public:
@@ -60,7 +59,8 @@ class StreamServer {
   std::map<std::string, RareLine> refusals_;  // by cause, so that a port scan hides no other
   std::size_t sessions_ = 0;
   bool is_draining_ = false;
-  TimePoint first_request_by_;  // during a drain
+  TimePoint drain_began_;
+  TimePoint latest_request_;  // during a drain
   detail::ServedStream::List streams_;
   Changes ended_;
   detail::Closer closer_;
@@ -83,7 +83,7 @@ void StreamServer::admit(Stream stream) {
 Task<void> StreamServer::run_connection(Stream stream, Counted session) {
   const Endpoint from = stream.remote_endpoint();
   detail::ServedStream served(env_.clock, stream, closer_, streams_);
-  if (is_draining_) served.drain(first_request_by_);
+  if (is_draining_) served.drain(drain_began_, latest_request_);
   try {
     co_await run_session(std::move(stream), from, served);
   } catch (...) {
@@ -98,6 +98,7 @@ Task<void> StreamServer::run_connection(Stream stream, Counted session) {
 
 Task<void> StreamServer::run_session(Stream stream, Endpoint from, detail::ServedStream& served) {
   if (options_.wrap) {
+    served.begin_handshake();
     Task<Result<Stream>> handshake = options_.wrap(std::move(stream));
     auto secure =
         co_await with_timeout(env_.clock, options_.handshake_timeout, std::move(handshake));
@@ -125,9 +126,11 @@ Task<void> StreamServer::until_empty() {
 Task<void> StreamServer::drain() {
   is_draining_ = true;
   const Duration grace = options_.grace.value_or(default_grace);
-  // A part of the grace period stays for the answer.
-  first_request_by_ = env_.clock.now() + std::min(first_request_wait, grace - grace / 10);
-  for (detail::ServedStream* const each : streams_) each->drain(first_request_by_);
+  const Duration for_requests = std::min(grace, first_requests_max);
+  drain_began_ = env_.clock.now();
+  // A part of that time stays for the answer.
+  latest_request_ = drain_began_ + for_requests - for_requests / 10;
+  for (detail::ServedStream* const each : streams_) each->drain(drain_began_, latest_request_);
   co_await with_grace(env_.clock, grace, until_empty());
   const auto cut = std::ranges::count_if(streams_, &detail::ServedStream::is_unfinished);
   if (cut > 0)

@@ -1,6 +1,7 @@
 #include "served_stream.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <new>
 
 #include "piccolo/core/serve_options.hpp"
@@ -8,6 +9,10 @@
 namespace piccolo {
 namespace detail {
 namespace {
+
+// A client that has just connected expects an answer. HTTP clients only retry on a connection that
+// they have used before.
+constexpr Duration first_request_wait = std::chrono::milliseconds(500);
 
 Task<Result<void>> wait_for_notice(std::shared_ptr<ServedStream::Notice> notice) {
   Result<void> waited;
@@ -39,14 +44,21 @@ ServedStream* ServedStream::below(const Stream& stream) noexcept {
 
 // TLS has stacked its layer on this one, but a user's own backend has not.
 void ServedStream::follow(const Stream& wrapped, Closer& closer) noexcept {
+  is_in_handshake_ = false;
+  expect_request(clock_.now());
   if (!wrapped.is_open() || below(wrapped) != nullptr) return;
   if (StreamLayer* const layer = of(wrapped)) return carry(layer->lowest());
   detach();
   attach(*wrapped.backend(), closer, nullptr);
 }
 
-void ServedStream::drain(TimePoint first_request_by) noexcept {
-  first_request_by_ = first_request_by;
+void ServedStream::expect_request(TimePoint from) noexcept {
+  first_request_by_ = std::min(from + first_request_wait, latest_request_);
+}
+
+void ServedStream::drain(TimePoint began, TimePoint latest) noexcept {
+  latest_request_ = latest;
+  expect_request(began);
   is_draining_ = true;
   changed();
 }
@@ -74,8 +86,10 @@ void ServedStream::changed() noexcept {
   if (!is_attached()) closed_.notify();
   if (!is_draining_ || !is_idle()) return;
   if (queued()) clock_.disarm(*this);
+  if (is_in_handshake_) expect_request(clock_.now());
+  const bool has_had_request = has_read() && !is_in_handshake_;
   try {
-    clock_.arm(*this, has_read() ? clock_.now() : std::max(clock_.now(), first_request_by_));
+    clock_.arm(*this, has_had_request ? clock_.now() : std::max(clock_.now(), first_request_by_));
   } catch (const std::bad_alloc&) {
     fire();
   }

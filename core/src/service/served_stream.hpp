@@ -24,10 +24,13 @@ class ServedStream final : public StreamLayer, private Timer {
   // Null unless the stream is that of a session, or is carried by one.
   static ServedStream* below(const Stream& stream) noexcept;
 
+  // Until `follow`, the bytes of the stream are a handshake, and no request.
+  void begin_handshake() noexcept { is_in_handshake_ = true; }
   // The session gets this stream, which a wrap has made of the accepted one.
   void follow(const Stream& wrapped, Closer& closer) noexcept;
-  // A client that has sent nothing yet gets until `first_request_by` for its first request.
-  void drain(TimePoint first_request_by) noexcept;
+  // A client that has sent no request yet gets some time for its first one, and the same time again
+  // after each step of a handshake. That wait ends by `latest`.
+  void drain(TimePoint began, TimePoint latest) noexcept;
   bool is_draining() const noexcept { return is_draining_; }
   // After the session: waits for its orderly close, unless it has given the stream away.
   Task<void> until_closed();
@@ -44,6 +47,7 @@ class ServedStream final : public StreamLayer, private Timer {
   void changed() noexcept override;
   void fire() noexcept override;
   void publish() noexcept;
+  void expect_request(TimePoint from) noexcept;
 
   Clock& clock_;
   List& all_;
@@ -51,6 +55,8 @@ class ServedStream final : public StreamLayer, private Timer {
   std::shared_ptr<Notice> notice_;
   Changes closed_;
   TimePoint first_request_by_;
+  TimePoint latest_request_;
+  bool is_in_handshake_ = false;
   bool is_draining_ = false;
   bool has_canceled_read_ = false;  // only once, so that a session that tries again does not spin
 };
