@@ -53,7 +53,8 @@ Task<Result<std::string>> execute(Env& env, bool offloads, const Work& request) 
 
 Task<void> serve(Env& env, std::uint16_t port, const Words& words) {
   const auto tls = tls_of(env, words, 3);
-  rpc::Server server(env, tls ? tls->acceptor() : nullptr, {.memory_bytes_max = 16 << 20});
+  rpc::Server server(env, tls ? tls->acceptor() : nullptr,
+                     {.memory_bytes_max = 16 << 20, .shed_load = true});
   server.on<Work>(std::bind_front(execute, std::ref(env), words.at(2) == "offload"));
   const Endpoint local(Address::v4(127, 0, 0, 1), port);
   co_await server.run(local, 30s);

@@ -166,6 +166,56 @@ TEST_CASE("sim: with the default memory limit, calls only wait") {
   conformance::run(conformance::Backend::sim, exceed_the_handlers);
 }
 
+Task<void> choose_load_shedding(Env& env) {
+  for (const bool shed_load : {false, true}) {
+    const std::size_t memory = shed_load ? rpc::Options().memory_bytes_max : 4 << 20;
+    RpcPair pair(
+        env,
+        {.requests_per_connection_max = 5000, .memory_bytes_max = memory, .shed_load = shed_load});
+    const Block request;
+    Outcomes outcomes;
+    Scope calls(env.executor);
+    for (int each = 0; each < 4100; ++each)
+      calls.spawn(count_outcome(pair.peer, &request, 10s, outcomes));
+    co_await env.clock.sleep_for(5s);
+    pair.release.set();
+    co_await calls.join();
+    CHECK(outcomes["overloaded"] == (shed_load ? 4 : 0));
+    CHECK(outcomes["ok"] + outcomes["overloaded"] == 4100);
+    co_await pair.finish();
+  }
+}
+
+TEST_CASE("sim: `shed_load` decides, whatever the memory limit is") {
+  conformance::run(conformance::Backend::sim, choose_load_shedding);
+}
+
+Task<std::string> long_poll(RpcPair& pair) {
+  co_await pair.block();
+  co_return "news";
+}
+
+Task<void> start_long_polls(Env& env) {
+  RpcPair pair(env, {.requests_per_connection_max = 250});
+  pair.server.on<Get>([&pair](const Get&) { return long_poll(pair); });
+  co_await pair.echo();
+  const Get request;
+  Outcomes outcomes;
+  Scope calls(env.executor);
+  const TimePoint begin = env.clock.now();
+  for (int each = 0; each < 250; ++each)
+    calls.spawn(count_outcome(pair.peer, &request, 30s, outcomes));
+  co_await pair.until_blocked(250);
+  CHECK(env.clock.now() - begin < 500ms);
+  pair.release.set();
+  co_await calls.join();
+  co_await pair.finish();
+}
+
+TEST_CASE("sim: a guess at the size of replies is halved while long polls do not answer") {
+  conformance::run(conformance::Backend::sim, start_long_polls);
+}
+
 BOTH_WORLDS("a message with all its fields may decode to more than the memory limit") {
   RpcPair pair(
       env,

@@ -21,9 +21,9 @@ constexpr unsigned large_reply_points = 4;
 constexpr unsigned confirming_score = 16;
 constexpr unsigned score_max = 32;
 // Handlers may wait for requests that are still queued, as long polls do. So while none of them
-// replies, their estimate is halved at this interval.
+// replies, their estimate is halved at this interval; more slowly if their last reply was large.
+constexpr Duration guess_half_life = std::chrono::milliseconds(250);
 constexpr Duration estimate_half_life = std::chrono::seconds(5);
-constexpr Duration blocked_queue_pause = std::chrono::milliseconds(250);
 // After starting handlers for so long, the loop reads cancellations and newer requests.
 constexpr Duration start_slice = std::chrono::milliseconds(1);
 // The pause before a search of the queue, for each request in it, so that searching stays cheap.
@@ -244,7 +244,7 @@ Admission::Ticket* Admission::next_in_queue() const noexcept {
 void Admission::start_next() noexcept {
   if (starting_ != nullptr || queue_.empty()) return;
   Ticket* const next = next_in_queue();
-  if (next == nullptr) return schedule(blocked_queue_pause);
+  if (next == nullptr) return schedule(guess_half_life);
   order_.took_one();
   queue_.erase(next->place_);
   start(*next);
@@ -271,8 +271,9 @@ void Admission::schedule(Duration after) noexcept {
 void Admission::fire() noexcept {
   slice_began_ = clock_.now();
   for (auto& [name, method] : methods_) {
+    const Duration half_life = method.has_large_replies ? estimate_half_life : guess_half_life;
     if (method.running > 0 && method.reply_estimate > small_reply_bytes &&
-        slice_began_ - method.estimated_at >= estimate_half_life)
+        slice_began_ - method.estimated_at >= half_life)
       set_estimate(method, method.reply_estimate / 2);
   }
   start_next();

@@ -28,7 +28,7 @@ struct Method {
   AnyHandler handler;
   // Reserved for each handler that runs. For a stream, it is the size of its large messages.
   std::size_t reply_estimate = 0;
-  // Rises with each large reply, and falls with each small one.
+  // Rises with each large reply or message, and falls with each small one.
   unsigned large_reply_score = 0;
   bool has_large_replies = false;  // true if the last reply was large
   bool is_slow = false;  // true if the last call was slow, and so may have blocked the event loop
@@ -114,7 +114,7 @@ class Admission final : private Timer {
 
   // Whether calls that cannot start soon are refused.
   bool sheds_load() const noexcept {
-    return options_.memory_bytes_max != Options().memory_bytes_max;
+    return options_.shed_load.value_or(options_.memory_bytes_max != Options().memory_bytes_max);
   }
   // How long a call with this timeout may wait, and still start "soon". 0 stands for no timeout.
   static Duration short_wait(std::uint32_t timeout_ms) noexcept;

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "piccolo/core/stream.hpp"
@@ -47,9 +48,6 @@ struct Options {
   // server does not read. The other half is for decoded requests, and for replies, whose sizes it
   // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it.
   // Streams are counted apart from calls, against the same limit. Beyond it, new streams wait.
-  //
-  // Change it to shed load: a call that has waited for an eighth of its timeout, or for a second,
-  // and still cannot start then fails with `overloaded`.
   std::size_t memory_bytes_max = std::size_t{256} << 20U;
 
   // ---- streams (streams.hpp) ----
@@ -66,6 +64,13 @@ struct Options {
   // A message may always decode to `memory_bytes_max`, or to 64 times its size. Beyond that, it is
   // refused if it decodes to more than this, or if the fields that it lacks alone take so much.
   std::size_t decoded_bytes_max = std::size_t{1} << 30U;
+
+  // ---- a server under overload ----
+
+  // If true, a call that has waited for an eighth of its timeout, or for a second, and still cannot
+  // start fails with `overloaded`. If false, it waits on. If it is not set, the server sheds load
+  // unless `memory_bytes_max` has its default value.
+  std::optional<bool> shed_load = std::nullopt;
 };
 
 namespace detail {

@@ -8,7 +8,7 @@
 //
 // A client that sends garbage or too long a message, that is silent, or that does not read, loses
 // its connection. The log has the reason. If the server is busy, calls wait, unless
-// `Options::requests_max` or `memory_bytes_max` tells it to shed load.
+// `Options::requests_max` or `shed_load` tells it to refuse them.
 
 #include <functional>
 #include <memory>
