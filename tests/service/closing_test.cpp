@@ -4,8 +4,8 @@
 #include "piccolo/core/serve_options.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "rpc_pair.hpp"
 #include "run_to_end.hpp"
-#include "support.hpp"
 
 namespace piccolo::service_test::closing {
 
@@ -182,6 +182,59 @@ Task<void> asks_late(Env& env) {
 
 TEST_CASE("sim: a drain waits half a second for the first request of a connection") {
   conformance::run(conformance::Backend::sim, &asks_late);
+}
+
+// Each step of the client takes 300 ms, and the drain begins during the first.
+Task<Result<Stream>> slow_handshake(Env& env, tls::Tls& tls, Scope& servers, Stream plain) {
+  co_await env.clock.sleep_for(1s);
+  servers.cancel();
+  co_await env.clock.sleep_for(300ms);
+  Result<Stream> secure = co_await tls.connect(std::move(plain), "a");
+  co_await env.clock.sleep_for(300ms);
+  co_return secure;
+}
+
+Task<void> asks_after_handshake(Env& env) {
+  tls::Tls tls(env, Authority().member("a"));
+  Service service;
+  Listener listener = any_port(env);
+  const Endpoint local = listener.local_endpoint();
+  Scope servers(env.executor);
+  servers.spawn(serve_connections(env, std::move(listener),
+                                  std::bind_front(&Service::session, &service),
+                                  serving_with(1h, tls.acceptor())));
+  const Stream silent = co_await conformance::connect_or_throw(env, local);
+  const tls::Tls::Wrap wrap =
+      std::bind_front(&slow_handshake, std::ref(env), std::ref(tls), std::ref(servers));
+  Stream late = co_await ask(env, local, wrap, "ping");
+  co_await expect_rest(std::move(late), "last\n|end");
+  const TimePoint answered = env.clock.now();
+  co_await servers.join();
+  CHECK(env.clock.now() - answered < 5s);  // the silent client does not get `handshake_timeout`
+}
+
+Task<void> calls_after_handshake(Env& env) {
+  tls::Tls tls(env, Authority().member("a"));
+  rpc::Server server(env, tls.acceptor());
+  server.on<Echo>([](const Echo& request) { return request.text; });
+  Listener listener = any_port(env);
+  const HostPort address("127.0.0.1", listener.local_endpoint().port);
+  Scope servers(env.executor);
+  servers.spawn(server.run(std::move(listener), 1h));
+  rpc::Peer peer(env, address,
+                 std::bind_front(&slow_handshake, std::ref(env), std::ref(tls), std::ref(servers)));
+  Scope peers(env.executor);
+  peers.spawn(peer.run());
+  const Echo request{"first"};
+  const Result<std::string> reply = co_await peer.call(request, 10s);
+  CHECK(reply == "first");
+  co_await cancel_and_join(peers);
+  co_await servers.join();
+}
+
+TEST_CASE("sim: a drain lets a handshake end, and answers the first request behind it") {
+  conformance::run(conformance::Backend::sim, &asks_after_handshake);
+  conformance::run(conformance::Backend::sim, &calls_after_handshake);
 }
 
 BOTH_WORLDS("a drain reports the sessions that outlast its grace") {

@@ -1,6 +1,9 @@
 // The streams of a server that has too little memory for all of them.
 
+#include <array>
 #include <deque>
+#include <optional>
+#include <vector>
 
 #include "stream_pair.hpp"
 
@@ -73,6 +76,131 @@ BOTH_WORLDS("a stream that waits for memory ends at its deadline, and in a drain
   first = co_await last.receive();
   CHECK(outcome(first) == "shutting_down");
   co_await pair.finish();
+}
+
+struct CountBlocked {
+  static constexpr std::string_view name = "CountBlocked";
+  using Reply = int;
+  static auto fields() { return std::tie(); }
+};
+
+// A watch is a feed that sends nothing. It must have started before a later call is handled.
+Task<void> open_watches(Env& env) {
+  for (const std::size_t message_bytes_max : {1UZ << 20U, 64UZ << 20U}) {
+    StreamPair pair(env, {.message_bytes_max = message_bytes_max});
+    pair.server.on<CountBlocked>([&pair](const CountBlocked&) { return pair.blocked; });
+    std::vector<std::vector<Feed>> histories{
+        {}, {{1, 900'000}}, {{5, 900'000}, {3, 10}}, {{5, 900'000}, {1, 10}, {1, 10}}};
+    for (const std::vector<Feed>& history : histories) {
+      for (const Feed& earlier : history) {
+        rpc::ClientStream stream(pair.peer, earlier);
+        co_await read_all(stream, earlier.bytes);
+      }
+      co_await pair.echo();
+      std::deque<rpc::ClientStream<Feed>> watches;
+      while (watches.size() < 300) watches.emplace_back(pair.peer, Feed{0, 0, Feed::Then::block});
+      const CountBlocked request;
+      const Result<int> started = co_await pair.peer.call(request, 1h);
+      CHECK(started.value() >= 300 - 16);  // the tasks of one turn run in any order
+      watches.clear();
+      co_await pair.echo();
+      co_await pair.until_blocked(0);
+    }
+    co_await pair.finish();
+  }
+}
+
+TEST_CASE("sim: a guess that the latest messages do not confirm delays no stream") {
+  conformance::run(conformance::Backend::sim, open_watches);
+}
+
+Task<void> late_feed(Env& env, const SlowFeed& request, rpc::ServerStream<SlowFeed>& stream) {
+  co_await env.clock.sleep_for(50ms);
+  co_await slow_feed(env, request, stream);
+}
+
+Task<void> open_late_feeds(Env& env) {
+  StreamPair pair(env, small_server);
+  pair.server.on_stream<SlowFeed>(std::bind_front(&late_feed, std::ref(env)));
+  const SlowFeed request{{4, block_bytes}};
+  std::deque<rpc::ClientStream<SlowFeed>> streams;
+  co_await read_all(streams.emplace_back(pair.peer, request), block_bytes);
+  while (streams.size() < 40) streams.emplace_back(pair.peer, request);
+  co_await env.clock.sleep_for(5s);
+  CHECK(pair.server.memory_bytes() >= 2 * block_bytes);
+  CHECK(pair.server.memory_bytes() <= small_server.memory_bytes_max);
+  streams.clear();
+  co_await pair.finish();
+}
+
+TEST_CASE("sim: a confirmed guess limits unread streams whose handlers begin late") {
+  conformance::run(conformance::Backend::sim, open_late_feeds);
+}
+
+// 300 bytes on the wire, and 300 KB when it is decoded.
+using Batch = std::vector<std::optional<std::array<char, 1000>>>;
+constexpr std::size_t batch_rows = 300;
+
+struct Upload {
+  static constexpr std::string_view name = "Upload";
+  using ClientMessage = Batch;
+  static auto fields() { return std::tie(); }
+};
+
+Task<void> hold_batches(RpcPair& pair, const Upload& /*request*/,
+                        rpc::ServerStream<Upload>& stream) {
+  for (;;) {
+    const Result<Batch> batch = co_await stream.receive();
+    if (!batch) co_return;
+    co_await pair.block();
+  }
+}
+
+Task<void> upload_batches(Env& env) {
+  StreamPair pair(env, small_server);
+  pair.server.on_stream<Upload>(std::bind_front(&hold_batches, std::ref(pair)));
+  std::deque<rpc::ClientStream<Upload>> uploads;
+  while (uploads.size() < 20) uploads.emplace_back(pair.peer, Upload());
+  rpc::ClientStream chat(pair.peer, Chat());
+  co_await pair.echo();
+  const Batch batch(batch_rows);
+  for (auto& each : uploads) {
+    co_await each.send(batch);
+    each.finish();
+  }
+  co_await env.clock.sleep_for(5s);
+  CHECK(pair.blocked == 3);
+  CHECK(pair.server.memory_bytes() >= 3 * batch_rows * sizeof(Batch::value_type));
+  CHECK(pair.server.memory_bytes() <= small_server.memory_bytes_max);
+
+  // Neither a small message nor another client has to wait.
+  co_await chat.send("small");
+  const Result<std::string> echoed = co_await with_timeout(env.clock, 1s, chat.receive());
+  CHECK(echoed == "small");
+  rpc::Peer other(env, HostPort("127.0.0.1", pair.local.port));
+  pair.peers.spawn(other.run());
+  co_await uploads.emplace_back(other, Upload()).send(batch);
+  uploads.back().finish();
+  co_await env.clock.sleep_for(1s);
+  CHECK(pair.blocked == 4);
+
+  // The handlers might be waiting for each other.
+  co_await env.clock.sleep_for(10s);
+  CHECK(pair.blocked == 5);
+  CHECK(pair.log.text.contains("delivering it anyway"));
+
+  const TimePoint released = env.clock.now();
+  pair.release.set();
+  for (auto& each : uploads) {
+    const auto end = co_await each.receive();
+    CHECK(outcome(end) == "end_of_stream");
+  }
+  CHECK(env.clock.now() - released < 5s);
+  co_await pair.finish();
+}
+
+TEST_CASE("sim: the messages that handlers have received count with their decoded size") {
+  conformance::run(conformance::Backend::sim, upload_batches);
 }
 
 }  // namespace piccolo::service_test::stream_memory

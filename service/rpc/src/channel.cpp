@@ -6,8 +6,6 @@
 
 namespace piccolo::rpc::detail {
 
-constexpr std::size_t data_header_bytes = length_bytes + sizeof(Frame::kind) + sizeof(Frame::id);
-
 namespace {
 
 // Charges a stream for a message while that waits to be queued.
@@ -119,7 +117,7 @@ void Channel::send_empty_credit() {
   if (connection_ != nullptr) connection_->send({.kind = Kind::credit, .id = id_});
 }
 
-bool Channel::received(const Frame& frame) {
+bool Channel::received(const Frame& frame, std::string whole) {
   if (!std::exchange(has_heard_, true)) first_heard();
   if (frame.kind == Kind::credit) {
     is_held_back_ = frame.credit_bytes == 0 && !is_served_;
@@ -131,7 +129,11 @@ bool Channel::received(const Frame& frame) {
   if (has_failed_) return true;
   if (input_end_ || frame.body.size() > their_credit_) return false;
   their_credit_ -= frame.body.size();
-  input_.add(frame.body);
+  if (whole.empty()) {
+    input_.add(frame.body);
+  } else {
+    input_.add(std::move(whole), data_header_bytes);
+  }
   readable.notify();
   if (frame.kind != Kind::end) return true;
   input_end_ = Errc::end_of_stream;
@@ -161,14 +163,15 @@ std::optional<Result<std::string_view>> Channel::peek() {
   return failure(input_end_);
 }
 
-void Channel::pop() {
+bool Channel::try_pop(std::size_t /*decoded_bytes*/) {
   const std::size_t bytes = length_bytes + big_endian(input_.bytes().substr(0, length_bytes));
   input_.remove(bytes);
   ++counts_.messages_received;
   release_message();
-  if (input_end_ || input_.size() + their_credit_ > window_ / 2) return;
+  if (input_end_ || input_.size() + their_credit_ > window_ / 2) return true;
   widen_window();
   give_credit(window_for(bytes));
+  return true;
 }
 
 // A credit that ends within a message splits it, which costs copies and system calls. The next ones
@@ -214,13 +217,22 @@ void Channel::give_credit(std::size_t least) noexcept {
 
 // ---- output ----
 
-// Copies the message while it is in the cache, with room for a header, so that most need no more
-// copies.
+// Makes room for a header while the message is in the cache, so that most need no more copies.
 Task<Result<void>> Channel::send(std::string message) {
+  constexpr std::size_t prefix_bytes = data_header_bytes + length_bytes;
+  const std::size_t size = message.size();
+  const std::size_t spare = message.capacity() - size;
+  if (spare >= prefix_bytes && spare <= size / 8) {
+    std::string length;
+    put_big_endian(length, size, length_bytes);
+    message.insert(0, prefix_bytes, '\0');
+    length.copy(message.data() + data_header_bytes, length_bytes);
+    return enqueue(std::move(message));
+  }
   std::string prefixed;
-  prefixed.reserve(data_header_bytes + length_bytes + message.size());
+  prefixed.reserve(prefix_bytes + size);
   prefixed.resize(data_header_bytes);
-  put_big_endian(prefixed, message.size(), length_bytes);
+  put_big_endian(prefixed, size, length_bytes);
   prefixed += message;
   return enqueue(std::move(prefixed));
 }
@@ -228,7 +240,6 @@ Task<Result<void>> Channel::send(std::string message) {
 Task<Result<void>> Channel::enqueue(std::string prefixed) {
   const auto message = std::string_view(prefixed).substr(data_header_bytes + length_bytes);
   const Fiber* const fiber = co_await this_fiber();
-  largest_message_ = std::max(largest_message_, message.size());
   for (;;) {
     if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
     if (has_failed_) co_return failure(input_end_);

@@ -17,6 +17,9 @@ namespace piccolo::rpc::detail {
 
 class Connection;
 
+inline constexpr std::size_t data_header_bytes =
+    length_bytes + sizeof(Frame::kind) + sizeof(Frame::id);
+
 // It is charged for its whole buffer, which a large message keeps until its last byte has left.
 class ByteQueue {
  public:
@@ -57,14 +60,15 @@ class Channel : public MessagePipe {
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;
 
-  Task<Result<void>> send(std::string message) final;
+  Task<Result<void>> send(std::string message) override;
   void finish() noexcept final { finish_with({.kind = Kind::end}); }
-  std::optional<Result<std::string_view>> peek() final;
-  void pop() final;
+  std::optional<Result<std::string_view>> peek() override;
+  bool try_pop(std::size_t decoded_bytes) override;
   void fail(const std::error_code& error) noexcept final;
 
-  // Takes data, an end or a credit. Returns false if that breaks the protocol.
-  bool received(const Frame& frame);
+  // Takes data, an end or a credit. Returns false if that breaks the protocol. To save a copy,
+  // `whole` can be the buffer that holds exactly this data frame.
+  bool received(const Frame& frame, std::string whole = {});
   // Appends the frames that are due, with at most one of data.
   void write_frames(std::string& out);
   // Leaves the connection, and drops the output. Messages that have arrived can still be read.
@@ -93,8 +97,7 @@ class Channel : public MessagePipe {
   std::uint64_t id_ = 0;
   std::error_code why_closed_;
   Changes writable_;
-  std::size_t largest_message_ = 0;  // that this side has sent
-  bool has_heard_ = false;           // a frame of the other side has arrived
+  bool has_heard_ = false;  // a frame of the other side has arrived
 
  private:
   Task<Result<void>> enqueue(std::string prefixed);

@@ -32,6 +32,9 @@ constexpr std::size_t first_input_bytes = 4096;
 constexpr std::size_t idle_bytes_max = std::size_t{16} << 10U;
 // So much of a frame must arrive before its announced length is believed.
 constexpr std::size_t unproven_bytes_max = std::size_t{64} << 10U;
+// A read of a large data frame also takes this much of what follows, so that the next large frame
+// needs no read for its header.
+constexpr std::size_t lookahead_bytes = 256;
 // While so much is unsent, requests and calls wait.
 constexpr std::size_t congestion_bytes = std::size_t{256} << 10U;
 // Such requests never hold up the cancellations behind them. Only their number is limited.
@@ -140,13 +143,18 @@ void Connection::close(const std::error_code& why) noexcept {
   outbox_ = Outbox();
   disarm();
   has_output_.notify();
+  resume();
+}
+
+void Connection::resume() noexcept {
+  is_resumed_ = true;
   may_read_.notify();
 }
 
 bool Connection::is_congested() const noexcept { return output_bytes() > congestion_bytes; }
 
 std::size_t Connection::input_bytes() const noexcept {
-  return input_.size() > idle_bytes_max ? input_.size() : 0;
+  return large_data_.size() + (input_.size() > idle_bytes_max ? input_.size() : 0);
 }
 
 // glibc returns free memory to the kernel from 128 KiB on, so each large message would get fresh
@@ -161,6 +169,7 @@ void Connection::note_size(std::size_t frame_bytes) noexcept {
 
 Task<void> Connection::keep_reading() {
   while (!why_ && phase_ != Phase::flushed) {
+    is_resumed_ = false;
     is_paused_ = !take_frames() || !make_room();
     if (why_) break;
     if (is_paused_) {
@@ -168,18 +177,60 @@ Task<void> Connection::keep_reading() {
       if (!waited && phase_ != Phase::flushed) close(waited.error());
       continue;
     }
-    const std::span<std::byte> space = input_.bytes().subspan(end_);
-    const auto got = co_await stream_.read_some(space);
+    const auto got = co_await stream_.read_some(space());
     if (phase_ == Phase::flushed) break;
     if (!got || *got == 0) close(got ? Errc::end_of_stream : got.error());
-    end_ += got.value_or(0);
+    if (large_data_.empty()) {
+      end_ += got.value_or(0);
+    } else if (!why_) {
+      take_large_data(*got);
+    }
     silent_for_ = Duration(0);
   }
   input_ = ByteBuffer();
+  std::string().swap(large_data_);
+}
+
+std::span<std::byte> Connection::space() noexcept {
+  if (large_data_.empty()) return input_.bytes().subspan(end_);
+  return std::as_writable_bytes(std::span(large_data_)).subspan(large_data_end_);
+}
+
+// Moves the incomplete frame in the input to `large_data_`, if it is a large data frame.
+void Connection::begin_large_data() {
+  const std::string_view unread(reinterpret_cast<const char*>(input_.data()) + begin_,
+                                end_ - begin_);
+  if (unread.size() <= length_bytes || static_cast<Kind>(unread[length_bytes]) != Kind::data)
+    return;
+  const std::size_t size = length_bytes + big_endian(unread.substr(0, length_bytes));
+  if (size <= idle_bytes_max || size > data_header_bytes + data_bytes_max) return;
+  note_size(size);
+  large_data_.resize_and_overwrite(size + lookahead_bytes, [&](char* bytes, std::size_t /*room*/) {
+    unread.copy(bytes, unread.size());
+    return size + lookahead_bytes;
+  });
+  large_data_end_ = unread.size();
+  begin_ = end_;
+  owner_.buffers_changed();
+}
+
+void Connection::take_large_data(std::size_t new_bytes) {
+  large_data_end_ += new_bytes;
+  const std::size_t size = large_data_.size() - lookahead_bytes;
+  if (large_data_end_ < size) return;
+  std::string whole = std::exchange(large_data_, {});
+  end_ = large_data_end_ - size;
+  std::memcpy(input_.data(), whole.data() + size, end_);
+  whole.resize(size);
+  const Frame frame = parse_frame(std::string_view(whole).substr(length_bytes)).value();
+  Channel* const channel = channels.find(frame.id);
+  if (channel != nullptr && !channel->received(frame, std::move(whole))) close(Error::bad_protocol);
+  owner_.buffers_changed();
 }
 
 // Waits until the owner may have room for the next frame, or refuses the request in that frame.
 Task<Result<void>> Connection::pause_reading() {
+  if (is_resumed_) co_return Result<void>();  // other tasks have run before this one began
   const std::optional<Frame> request = waiting_request();
   const std::optional<Duration> longest = request ? owner_.longest_wait_of(*request) : std::nullopt;
   if (!longest) co_return co_await may_read_.wait();
@@ -215,6 +266,7 @@ void Connection::skip_request(const Frame& request) {
 
 // Returns false if the buffer is full, and may not grow yet.
 bool Connection::make_room() {
+  begin_large_data();
   const std::size_t unread = end_ - begin_;
   const std::byte* const first = input_.data() + begin_;
   std::size_t size = input_.size();
@@ -279,6 +331,7 @@ bool Connection::take_frames() {
     if (frame->body.size() > body_bytes_max) return reject(Errc::message_too_long);
     if (frame->is_request()) {
       if (!may_take_request(size)) return false;
+      if (frame->kind == Kind::open && !owner_.may_open_stream()) return false;
       has_taken_request_ = true;
       awaited_for_ = std::max<Duration>(awaited_for_, frame->timeout_ms * 1ms);
     }

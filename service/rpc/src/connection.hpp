@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <system_error>
 
@@ -32,8 +33,9 @@ class Connection final : private Timer {
     virtual bool received(const Frame& frame) = 0;
     // If one of these returns false, the connection reads nothing until `resume`.
     virtual bool may_take_request() { return true; }
+    virtual bool may_open_stream() { return true; }
     virtual bool may_buffer(std::size_t /*more_bytes*/) { return true; }
-    // How long a request may wait for those two. Then the connection calls `refuse_unread`, and
+    // How long a request may wait for those. Then the connection calls `refuse_unread`, and
     // skips the request. Both only get its header. The latter returns false like `received`.
     virtual std::optional<Duration> longest_wait_of(const Frame& /*request*/) const { return {}; }
     virtual bool refuse_unread(const Frame& /*request*/) { return false; }
@@ -58,7 +60,7 @@ class Connection final : private Timer {
   void send(const Frame& frame);
   // Drops a request or reply. Returns false if some of it may have been sent.
   bool withdraw(std::uint64_t id) noexcept { return outbox_.withdraw(id); }
-  void resume() noexcept { may_read_.notify(); }
+  void resume() noexcept;
   // Sends the rest, and closes gracefully. `run` returns `end_of_stream` if nothing was lost.
   void finish() noexcept;
   void close(const std::error_code& why) noexcept;
@@ -91,6 +93,9 @@ class Connection final : private Timer {
   bool may_take_request(std::size_t bytes);
   void take_hello(std::string_view bytes);
   bool make_room();
+  void begin_large_data();
+  std::span<std::byte> space() noexcept;
+  void take_large_data(std::size_t new_bytes);
   void note_size(std::size_t frame_bytes) noexcept;
   void note_progress() noexcept;
   bool is_not_reading() const noexcept;
@@ -116,6 +121,10 @@ class Connection final : private Timer {
   ByteBuffer input_;
   std::size_t begin_ = 0;  // of the bytes that are not taken yet
   std::size_t end_ = 0;
+  // A large data frame is read into a buffer of its own, which its stream then takes over.
+  // Meanwhile, `input_` is empty.
+  std::string large_data_;
+  std::size_t large_data_end_ = 0;
   std::size_t to_skip_ = 0;  // the rest of a refused request
   // About how long the unread requests have waited. It grows while the reader is paused, and
   // shrinks while it is not.
@@ -127,7 +136,8 @@ class Connection final : private Timer {
   Changes may_read_;
   Fiber* reader_ = nullptr;
   enum class Phase : std::uint8_t { open, finishing, flushed } phase_ = Phase::open;
-  bool is_paused_ = false;  // the reader waits for `may_read_`
+  bool is_paused_ = false;   // the reader waits for `may_read_`
+  bool is_resumed_ = false;  // since the reader last asked its owner
   bool has_taken_request_ = false;
   bool has_large_frames_ = false;
 

@@ -7,14 +7,22 @@ namespace piccolo::rpc::detail {
 
 namespace {
 
-// Messages up to this size need no guess, because the queue of a stream holds about as much.
-constexpr std::size_t small_message_bytes = std::size_t{16} << 10U;
+// For `Method::large_reply_score`. It takes two large messages to confirm a guess, and two small
+// ones to refute it.
+constexpr unsigned large_message_points = 2;
+constexpr unsigned confirming_message_score = 3;
+constexpr unsigned message_score_max = 4;
 // A handler that has not filled its queue within this time probably only sends now and then.
 constexpr Duration guess_time = std::chrono::milliseconds(250);
-// The log mentions a stream that has waited this long.
-constexpr Duration long_wait = std::chrono::seconds(10);
 
 }  // namespace
+
+void Served::warn_of_stalled_messages() {
+  env.log.log(level_of("stalled messages"),
+              "A stream's message has waited {} for the memory that other handlers' messages hold; "
+              "delivering it anyway (raise `memory_bytes_max`)",
+              in_words(long_stream_wait));
+}
 
 ServedChannel::ServedChannel(Served& served, Connection& connection, StreamAccount& account,
                              const Caller& from, const Frame& frame, Methods::value_type& named)
@@ -22,7 +30,8 @@ ServedChannel::ServedChannel(Served& served, Connection& connection, StreamAccou
       Applicant(served.stream_admission, account),
       served_(served),
       name_(named.first),
-      method_(named.second) {
+      method_(named.second),
+      received_(served.decoded_messages, account, charge_, readable) {
   body = frame.body;
   caller = &from;
   limits = &options;
@@ -46,19 +55,43 @@ void ServedChannel::decoded(bool is_valid, const DecodeBudget& budget) {
   }
 }
 
+std::optional<Result<std::string_view>> ServedChannel::peek() {
+  if (received_.is_delivered()) received_.release();
+  const std::optional<Result<std::string_view>> message = Channel::peek();
+  return message && *message && received_.is_waiting() ? std::nullopt : message;
+}
+
+bool ServedChannel::try_pop(std::size_t decoded_bytes) {
+  return received_.try_deliver(decoded_bytes) && Channel::try_pop(decoded_bytes);
+}
+
+// A small first message says nothing about the others, because it is often a header.
+Task<Result<void>> ServedChannel::send(std::string message) {
+  const bool is_first = !largest_sent_;
+  largest_sent_ = std::max(largest_sent_.value_or(0), message.size());
+  if (message.size() > small_message_bytes) {
+    unsigned& score = method_.large_reply_score;
+    score = std::min(score + large_message_points, message_score_max);
+    method_.reply_estimate = *largest_sent_;
+  } else if (!is_first) {
+    doubt_guess();
+  }
+  return Channel::send(std::move(message));
+}
+
+void ServedChannel::doubt_guess() noexcept {
+  if (method_.large_reply_score > 0) --method_.large_reply_score;
+}
+
 // A stream that nobody reads holds one message in its queue, and a second one in `send`.
 std::size_t ServedChannel::guess() const noexcept {
-  const std::size_t estimate = method_.reply_estimate;
-  return estimate > small_message_bytes ? std::min(2 * estimate, options.memory_bytes_max / 4) : 0;
+  if (method_.large_reply_score < confirming_message_score) return 0;
+  return std::min(2 * method_.reply_estimate, options.memory_bytes_max / 4);
 }
 
 void ServedChannel::end_guess() noexcept {
-  if (largest_message_ > small_message_bytes) {
-    method_.reply_estimate = largest_message_;
-  } else if (guessed_bytes_ > 0) {
-    method_.reply_estimate /= 2;
-  }
   if (guessed_bytes_ == 0) return;
+  if (largest_sent_.value_or(0) <= small_message_bytes) doubt_guess();
   if (queued()) served_.env.clock.disarm(*this);
   served_.guessed_stream_bytes -= guessed_bytes_;
   charge_.remove(std::exchange(guessed_bytes_, 0));
@@ -69,7 +102,7 @@ Task<bool> ServedChannel::wait_for_memory() {
   const Fiber* const fiber = co_await this_fiber();
   Clock& clock = served_.env.clock;
   send_empty_credit();
-  for (Duration limit = long_wait; !interruption_ && !fiber->cancel_requested();) {
+  for (Duration limit = long_stream_wait; !interruption_ && !fiber->cancel_requested();) {
     if (try_start()) co_return true;
     const Result<void> woken = co_await with_timeout(clock, limit, turn.wait());
     if (woken || woken.error() != std::errc::timed_out) continue;
@@ -77,7 +110,7 @@ Task<bool> ServedChannel::wait_for_memory() {
     served_.env.log.log(served_.level_of(name_ + " waits"),
                         "Stream {:?} from [{}] has waited {} for memory; read or close other "
                         "streams, or raise `memory_bytes_max`",
-                        name_, caller->address, in_words(long_wait));
+                        name_, caller->address, in_words(long_stream_wait));
   }
   leave_queue();
   co_return false;
@@ -134,6 +167,7 @@ Task<Frame> ServedChannel::run_handler() {
     exception = std::current_exception();
   }
   fiber_ = nullptr;
+  received_.release();
   end_guess();
   if (interruption_) fiber->retract_cancel();
   if (exception) served_.handler_threw(*caller, name_, exception);

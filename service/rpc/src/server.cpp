@@ -48,6 +48,7 @@ Task<void> Server::Impl::run(Listener listener, Duration grace) {
   PICCOLO_ASSERT(listener.is_open(), "the listener of a server is closed");
   Env& env = served.env;
   is_running_ = true;
+  served.grace = grace;
   env.log.info("Serving RPC on [{}]", listener.local_endpoint());
   ServeOptions options;
   if (wrap_) options.wrap = std::cref(wrap_);
@@ -79,12 +80,8 @@ void Server::add(std::string_view name, std::size_t reply_bytes, detail::AnyHand
   served.add(name, {std::move(handler), estimate});
 }
 
-void detail::add_stream_handler(Server& server, std::string_view name, bool sends,
-                                StreamHandler handler) {
-  Served& served = Access::of(server).served;
-  served.add(name, {.handler = nullptr,
-                    .reply_estimate = sends ? served.options.message_bytes_max : 0,
-                    .stream_handler = std::move(handler)});
+void detail::add_stream_handler(Server& server, std::string_view name, StreamHandler handler) {
+  Access::of(server).served.add(name, {.handler = nullptr, .stream_handler = std::move(handler)});
 }
 
 void detail::Served::add(std::string_view name, Method method) {

@@ -11,12 +11,14 @@
 
 #include "admission.hpp"
 #include "connection.hpp"
+#include "decoded_messages.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
 #include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/rpc/server.hpp"
 #include "stream_admission.hpp"
+#include "stream_pacer.hpp"
 
 namespace piccolo::rpc {
 namespace detail {
@@ -33,6 +35,7 @@ struct Served {
   void handler_threw(const Caller& caller, std::string_view name,
                      const std::exception_ptr& exception) const;
   void add(std::string_view name, Method method);
+  void warn_of_stalled_messages();
 
   Env& env;
   const Options options;
@@ -40,8 +43,12 @@ struct Served {
   Admission admission{env.clock, options, methods};
   StreamMemory stream_memory{options};
   StreamAdmission stream_admission{env.clock, stream_memory, options.memory_bytes_max};
+  StreamPacer stream_pacer{env.clock, options};
+  DecodedMessages decoded_messages{env.clock, options.memory_bytes_max,
+                                   [this] { warn_of_stalled_messages(); }};
   std::size_t guessed_stream_bytes = 0;  // the part of `stream_memory` that is only reserved
   std::string identity;
+  Duration grace{0};
   CallTable counts;
   std::size_t sessions = 0;
   std::size_t streams = 0;
@@ -49,8 +56,8 @@ struct Served {
   std::map<std::string, RareLine> lines;
 };
 
-// The server's side of a stream. Nobody knows how large the messages of a new handler will be, so
-// for a short time it reserves a guess, which is based on earlier streams of its name.
+// The server's side of a stream. If the latest messages of its name have been large, it guesses
+// that its own will be too, and reserves memory for them for a short time.
 class ServedChannel final : public Channel,
                             private IncomingStream,
                             private StreamAdmission::Applicant,
@@ -65,6 +72,10 @@ class ServedChannel final : public Channel,
   // Runs the handler, and sends the rest of its messages and the end.
   Task<void> run(std::uint32_t timeout_ms);
   void drain() noexcept;
+
+  Task<Result<void>> send(std::string message) override;
+  std::optional<Result<std::string_view>> peek() override;
+  bool try_pop(std::size_t decoded_bytes) override;
 
  private:
   void decoded(bool is_valid, const DecodeBudget& budget) override;
@@ -81,6 +92,7 @@ class ServedChannel final : public Channel,
   void interrupt(const std::error_code& why) noexcept;
   std::size_t guess() const noexcept;
   void end_guess() noexcept;
+  void doubt_guess() noexcept;
   Task<bool> wait_for_memory();
   Task<Frame> run_handler();
   Frame last_frame_for(const Result<void>& outcome);
@@ -88,6 +100,8 @@ class ServedChannel final : public Channel,
   Served& served_;
   const std::string& name_;
   Method& method_;
+  DecodedMessages::Claim received_;
+  std::optional<std::size_t> largest_sent_;
   std::size_t guessed_bytes_ = 0;  // a part of its charge
   Fiber* fiber_ = nullptr;         // while the handler runs
   std::error_code interruption_;
@@ -97,7 +111,7 @@ class ServedChannel final : public Channel,
 class Session final : private Connection::Owner {
  public:
   Session(Served& served, Stream stream, bool is_wrapped);
-  ~Session() { --served_.sessions; }
+  ~Session();
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
@@ -123,12 +137,14 @@ class Session final : private Connection::Owner {
   void opened() override { caller_.identity = connection_.theirs().identity; }
   bool received(const Frame& frame) override;
   bool may_take_request() override { return is_draining_ || account_.may_take_request(); }
+  bool may_open_stream() override { return served_.stream_pacer.try_open(connection_); }
   bool may_buffer(std::size_t more_bytes) override { return account_.may_buffer(more_bytes); }
   std::optional<Duration> longest_wait_of(const Frame& request) const override;
   bool refuse_unread(const Frame& request) override;
   void buffers_changed() noexcept override { account_.buffers_changed(); }
 
   Task<void> drain_after(Task<Result<void>> notice);
+  Task<void> await_first_request();
   void admit(const Frame& frame);
   void cancel(std::uint64_t id) noexcept;
   void refuse(const Frame& frame, Error error, std::string_view why);
@@ -146,6 +162,8 @@ class Session final : private Connection::Owner {
   Requests requests_;
   std::list<ServedChannel> streams_;
   std::uint64_t last_id_ = 0;
+  Changes has_request_;
+  const bool begins_in_drain_;  // its handshake has ended after the drain began
   bool is_draining_ = false;
   Scope tasks_;
 };

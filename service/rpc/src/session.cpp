@@ -8,6 +8,7 @@
 
 #include "errors.hpp"
 #include "piccolo/core/in_words.hpp"
+#include "piccolo/core/serve_options.hpp"
 #include "piccolo/core/with_timeout.hpp"
 #include "server_impl.hpp"
 
@@ -15,6 +16,7 @@ namespace piccolo::rpc::detail {
 namespace {
 
 constexpr std::string_view why_shed = "it could not start soon; see `memory_bytes_max`";
+constexpr Duration first_call_wait = std::chrono::milliseconds(500);  // as in `serve_connections`
 
 }  // namespace
 
@@ -61,8 +63,14 @@ Session::Session(Served& served, Stream stream, bool is_wrapped)
       caller_{connection_.remote(), &connection_.stream()},
       account_(served.admission, connection_),
       stream_account_(served.stream_memory),
+      begins_in_drain_(is_wrapped && is_draining(connection_.stream())),
       tasks_(served.env.executor, served.env.failures) {
   ++served_.sessions;
+}
+
+Session::~Session() {
+  served_.stream_pacer.forget(connection_);
+  --served_.sessions;
 }
 
 Task<void> Session::run(Task<Result<void>> drain_notice) {
@@ -81,8 +89,17 @@ Task<void> Session::run(Task<Result<void>> drain_notice) {
   co_await tasks_.join();
 }
 
+// A client only sends requests after the server's hello, so a goodbye right behind that hello would
+// refuse the very request for which the client has connected.
+Task<void> Session::await_first_request() {
+  const Executor::Draining draining(served_.env.executor);
+  const Duration longest = std::min(first_call_wait, served_.grace / 2);
+  if (last_id_ == 0) co_await with_timeout(served_.env.clock, longest, has_request_.wait());
+}
+
 // Takes no more requests, and ends when the open ones are answered.
 Task<void> Session::drain_after(Task<Result<void>> notice) {
+  if (begins_in_drain_) co_await await_first_request();
   const Result<void> drains = co_await std::move(notice);
   if (!drains) co_return;
   is_draining_ = true;
@@ -100,6 +117,7 @@ bool Session::received(const Frame& frame) {
     cancel(frame.id);
   } else if (frame.is_request() && frame.id > last_id_) {
     last_id_ = frame.id;
+    has_request_.notify();
     if (!is_draining_) admit(frame);  // else the goodbye has answered it
   } else {
     return false;

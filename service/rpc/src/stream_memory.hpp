@@ -1,7 +1,8 @@
 #pragma once
 
-// Counts the memory that streams hold: requests, buffered messages and messages that wait to be
-// sent. It is counted apart from the memory of calls, so that streams cannot hold up calls.
+// Counts the memory that streams hold: requests, buffered messages, decoded messages and messages
+// that wait to be sent. It is counted apart from the memory of calls, so that streams cannot hold
+// up calls.
 //
 // Each stream has a `StreamCharge`, which is part of the `StreamAccount` of its connection, which
 // is part of the `StreamMemory` of its server or client.
@@ -15,6 +16,9 @@
 #include "piccolo/rpc/options.hpp"
 
 namespace piccolo::rpc::detail {
+
+// The buffers of each stream can hold about this much, so only larger messages are limited.
+inline constexpr std::size_t small_message_bytes = std::size_t{16} << 10U;
 
 struct StreamBytes {
   std::size_t running = 0;
@@ -60,6 +64,7 @@ struct StreamAccount {
   StreamMemory& all;
   StreamBytes bytes;
   std::size_t messages = 0;  // its part of that pool
+  std::size_t decoded = 0;   // its part of `DecodedMessages`
 };
 
 class StreamCharge {

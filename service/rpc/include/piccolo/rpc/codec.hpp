@@ -17,6 +17,8 @@
 //
 //   static constexpr std::array field_names{"key", "value"};
 //
+// A `field_names` of any other form, such as a data member, is ignored.
+//
 // Fields are matched by position, so add new ones at the end. A decoder skips those that it does
 // not know, and leaves those that are missing at their defaults.
 
@@ -117,6 +119,9 @@ void put(std::string& out, const T& value, unsigned depth) {
     detail::put(out, value.time_since_epoch(), depth);
   } else if constexpr (Bytes<T>) {
     put_head(out, Major::bytes, value.size());
+    // The spare bytes save a copy if small fields or the header of a stream's message are added.
+    constexpr std::size_t large_bytes = 4096, spare_bytes = 128;
+    if (value.size() >= large_bytes) out.reserve(out.size() + value.size() + spare_bytes);
     out += std::string_view(reinterpret_cast<const char*>(value.data()), value.size());
   } else if constexpr (std::same_as<T, std::monostate>) {
     put_head(out, Major::simple, simple_null);

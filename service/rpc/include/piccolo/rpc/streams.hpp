@@ -26,6 +26,8 @@
 // which must outlive their waits.
 //
 // While the streams of a server hold too much memory, the handler of a new one waits to be started.
+// A message that a handler has received counts as such memory until the handler calls `receive`
+// again, or ends. At the limit, a `receive` of a large message waits too.
 
 #include <memory>
 
@@ -146,7 +148,7 @@ Task<Result<void>> serve_stream(Handler* handler, IncomingStream* incoming) {
 template <class Request, class Handler>
 void Server::on_stream(Handler handler) {
   detail::add_stream_handler(
-      *this, Request::name, detail::ServerSends<Request>,
+      *this, Request::name,
       [kept = std::make_shared<Handler>(std::move(handler))](detail::IncomingStream& incoming) {
         return detail::serve_stream<Request>(kept.get(), &incoming);
       });

@@ -2,6 +2,7 @@
 
 // One side of a stream, without the types of its messages.
 
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,10 +24,12 @@ class MessagePipe {
 
   virtual Task<Result<void>> send(std::string message) = 0;
   virtual void finish() noexcept = 0;
-  // The next message, valid until `pop` or a wait; or the end. If there is neither, wait for
+  // The next message, valid until `try_pop` or a wait; or the end. If there is neither, wait for
   // `readable`.
   virtual std::optional<Result<std::string_view>> peek() = 0;
-  virtual void pop() = 0;
+  // Removes the message that `peek` has returned. Returns false if there is no room for it in its
+  // decoded form; then drop that, and wait for `readable`.
+  virtual bool try_pop(std::size_t decoded_bytes) = 0;
   // Ends the stream in both directions, because a message cannot be delivered.
   virtual void fail(const std::error_code& error) noexcept = 0;
 
@@ -47,7 +50,7 @@ class IncomingStream : public Incoming {
 
 using StreamHandler = std::function<Task<Result<void>>(IncomingStream&)>;
 
-void add_stream_handler(Server& server, std::string_view name, bool sends, StreamHandler handler);
+void add_stream_handler(Server& server, std::string_view name, StreamHandler handler);
 std::unique_ptr<MessagePipe> open_stream(Peer& peer, std::string_view name, std::string body,
                                          Duration timeout);
 
@@ -75,8 +78,9 @@ consteval bool check_stream() {
   return true;
 }
 
+// Returns nothing if the message has to wait.
 template <class Message>
-Result<Message> take_message(MessagePipe& pipe, std::string_view bytes) {
+std::optional<Result<Message>> take_message(MessagePipe& pipe, std::string_view bytes) {
   static_cast<void>(&Codec<Message>::encode);  // reports a type without an encoding
   // A user's codec may need a string.
   constexpr bool takes_view = requires { Codec<Message>::decode(bytes); };
@@ -85,7 +89,8 @@ Result<Message> take_message(MessagePipe& pipe, std::string_view bytes) {
   DecodeBudget budget(pipe.options, bytes.size());
   Result<Message> message = Codec<Message>::decode(input);
   if (message) {
-    pipe.pop();
+    // The budget leaves out strings, which are as large as their encoding.
+    if (!pipe.try_pop(bytes.size() + budget.used())) return std::nullopt;
   } else {
     message =
         budget.is_exceeded() ? failure(Errc::message_too_long) : failure(std::errc::bad_message);
@@ -100,7 +105,10 @@ Task<Result<Message>> receive_message(MessagePipe* pipe) {
   while (!fiber->cancel_requested()) {
     const std::optional<Result<std::string_view>> next = pipe->peek();
     if (next && !*next) co_return failure(next->error());
-    if (next) co_return detail::take_message<Message>(*pipe, **next);
+    if (next) {
+      std::optional<Result<Message>> message = detail::take_message<Message>(*pipe, **next);
+      if (message) co_return *std::move(message);
+    }
     co_await pipe->readable.wait();
   }
   co_return failure(std::errc::operation_canceled);
