@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -127,6 +128,24 @@ TEST_CASE("frozen tree: what a fork has read stays, also after its end") {
     CHECK(fs::exists(copy));
   }
   CHECK_FALSE(fs::exists(fs::path(copy).parent_path()));
+}
+
+TEST_CASE("frozen tree: another one removes only abandoned copies") {
+  const RealTree real;
+  real.write("file", "old");
+  const FrozenTree tree = RealTree::frozen(FrozenTree::Contents::copied);
+  REQUIRE(ChildProcess([&] { tree.read(real.path("file"), 10); }).wait() == 0);
+  const fs::path copy = tree.content(real.path("file")).file;
+  const fs::path abandoned = copy.parent_path().native() + "-abandoned";
+  fs::create_directory(abandoned);
+  for (const fs::path& each : {copy.parent_path(), abandoned})
+    fs::last_write_time(each, fs::last_write_time(copy) - std::chrono::hours(1));
+  RealTree::frozen(FrozenTree::Contents::copied).content(real.path("file"));
+  CHECK_FALSE(fs::exists(abandoned));
+  CHECK_NOTHROW(tree.check_copies());
+  REQUIRE(fs::remove(copy));
+  CHECK_THROWS_AS(tree.check_copies(), std::system_error);
+  CHECK_THROWS_AS(tree.content(real.path("file")), std::system_error);
 }
 
 TEST_CASE("frozen tree: a file without a copy is never read in two versions") {

@@ -66,6 +66,22 @@ class Freezing(Project):
         self.assertEqual({each["invariant"] for each in group["examples"]}, {"old"})
         self.assertTrue(all("first a x" in each["detail"] and "other" not in each["detail"] for each in group["examples"]))
 
+    def test_a_missing_copy_is_an_internal_error(self):
+        self.write("client.sh", f'echo "@fail old: {"x" * 1000}"\n')
+        os.mkfifo("../log")
+        command = [support.PICCOLO, "--seeds", "1..400", "--keep-going", "--shard", "none", "--jobs", "1", "--jsonl", "../log"]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as campaign:
+            with open("../log") as log:
+                while '"failure"' not in log.readline():
+                    pass
+                for copy in self.top.glob("tmp/*/*"):
+                    copy.unlink()
+                later = [json.loads(line) for line in log]
+            errors = campaign.communicate()[1]
+        self.assertIn("internal error: another program has removed the simulator's copy of `", errors)
+        self.assertEqual(campaign.returncode, 5)
+        self.assertEqual([each for each in later if each.get("invariant") != "old"], [])
+
     def test_runs_do_not_see_what_piccolo_writes(self):
         self.write("client.sh",
                    'echo "@fail listing: $(find . | sort | xargs) $(stat -c %h . ; ls -d found junit.xml 2>/dev/null)"\n')

@@ -7,6 +7,7 @@
 
 #include "piccolo/net_sim/detail/failure_source.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
+#include "piccolo/os/frozen_tree.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -38,6 +39,7 @@ FinishedProgram LoneHost::run(Program program, Duration limit, LineSink on_repor
   };
   world_.start(world_.add_process(host_, world_.host_name(host_), inspected));
   if (!world_.run_until(start + limit)) {
+    if (const os::FrozenTree* const tree = os::current_frozen_tree()) tree->check_copies();
     program_.code.reset();
     program_.has_reached_limit = piccolo::detail::FailureSource::of(world_).origin ==
                                  piccolo::detail::FailureOrigin::unfinished;

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "results/failure_text.hpp"
@@ -53,9 +54,11 @@ class Performance {
       }
       result = perform_run({subject_.world, scenario_}, request_.seed, control);
     }
-    if (!is_unfinished(result) && (is_compared || request_.check.earlier))
+    if (!is_unfinished(result) && (is_compared || request_.check.earlier)) {
       check_determinism(result, output, request_.check,
                         {subject_.world, scenario_, subject_.campaign}, hooks_.watch);
+      check_inputs_of(result);
+    }
     if (wants.explanation)
       try_real_file_systems(result, {subject_.world, scenario_}, &hooks_.watch);
     if (evidence_) reply_.remarks = evidence_->save(std::move(recording_), result);
@@ -136,6 +139,11 @@ void try_real_file_systems(RunResult& run, const RunSubject& subject, RunWatch* 
   describe_failure(run);
 }
 
+void check_inputs_of(const RunResult& run) {
+  const os::FrozenTree* const tree = run.violation ? os::current_frozen_tree() : nullptr;
+  if (tree != nullptr) tree->check_copies();
+}
+
 RunReply perform(const RunRequest& request, const RunSubject& subject, const RunHooks& hooks) {
   try {
     return Performance(request, subject, hooks).run();
@@ -148,6 +156,7 @@ RunReply perform(const RunRequest& request, const RunSubject& subject, const Run
 
 RunResult perform_run(const RunSubject& subject, std::uint64_t seed, const RunControl& control) {
   RunResult result = run_phases(subject.world, subject.scenario, seed, control);
+  check_inputs_of(result);
   describe_failure(result);
   // A repro file that was written for the limit on iterations keeps its meaning.
   const auto& repro = subject.scenario.repro;

@@ -30,6 +30,9 @@ struct RunHooks {
 // Nothing if it is that of the subject. Throws `std::invalid_argument`.
 std::optional<Scenario> scenario_of(const RunRequest& request, const RunSubject& subject);
 
+// Throws if the run has not passed and a copy of an input file is missing, which may be the cause.
+void check_inputs_of(const RunResult& run);
+
 // Throws the exceptions of `run_world`. A run that reaches a limit of the machine is unfinished.
 RunReply perform(const RunRequest& request, const RunSubject& subject, const RunHooks& hooks);
 

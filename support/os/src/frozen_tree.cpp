@@ -38,11 +38,32 @@ class JournalLock {
   int journal_;
 };
 
+// Creates the directory at once, because the lock of a fork would end with that fork. Null if there
+// is no place for it.
+std::unique_ptr<ScratchDirectory> directory_for_copies() try {
+  auto directory = std::make_unique<ScratchDirectory>();
+  directory->path();
+  return directory;
+} catch (const std::system_error&) {
+  return nullptr;
+}
+
+void check_copy(const std::string& path, const TreeContent& content) {
+  if (content.version != 0 || content.file.empty() || ::access(content.file.c_str(), F_OK) == 0 ||
+      (errno != ENOENT && errno != ESTALE))
+    return;
+  throw std::system_error(
+      ENOENT, std::generic_category(),
+      fmt::format("another program has removed the simulator's copy of `{}`; run the command "
+                  "again, with a TMPDIR that nothing cleans meanwhile: {}",
+                  path, content.file));
+}
+
 }  // namespace
 
 FrozenTree::FrozenTree(BaseTreePtr source, Contents contents, const std::string& address)
     : source_(std::move(source)),
-      copies_(contents == Contents::copied ? std::make_unique<ScratchDirectory>() : nullptr) {
+      copies_(contents == Contents::copied ? directory_for_copies() : nullptr) {
   if (!address.empty()) journal_ = FileDescriptor(::open(address.c_str(), O_RDWR | O_CLOEXEC));
   if (!journal_.valid()) journal_ = FileDescriptor(::memfd_create("input files", MFD_CLOEXEC));
   // If standard output is closed, it would have its number.
@@ -119,6 +140,7 @@ TreeContent FrozenTree::content(const std::string& path) const {
   TreeContent found = answer(&TreeIndex::contents, path, [&] { return frozen_content(path); });
   if (found.version != 0 && version_of_file(found.file) != found.version)
     throw std::system_error(ESTALE, std::generic_category(), path + " has changed");
+  check_copy(path, found);
   return found;
 }
 
@@ -147,6 +169,13 @@ TreeIndex FrozenTree::index() const {
   const JournalLock of_processes(journal_.get());
   read_journal();
   return known_;
+}
+
+void FrozenTree::check_copies() const {
+  const std::scoped_lock of_threads(mutex_);
+  const JournalLock of_processes(journal_.get());
+  read_journal();
+  for (const auto& [path, content] : known_.contents) check_copy(path, content);
 }
 
 std::string FrozenTree::address() const {

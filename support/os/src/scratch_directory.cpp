@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "piccolo/core/assert.hpp"
 #include "piccolo/os/descriptor_io.hpp"
 
 namespace piccolo::os {
@@ -64,31 +65,31 @@ std::string random_scratch_name() {
 
 }  // namespace
 
-ScratchDirectory::ScratchDirectory() : name_(random_scratch_name()), owner_(::getpid()) {}
+ScratchDirectory::ScratchDirectory() : owner_(::getpid()) {}
 
 ScratchDirectory::~ScratchDirectory() {
-  if (::getpid() != owner_) return;
-  const std::filesystem::path place = path_.empty() ? place_for_scratch() : std::filesystem::path();
   std::error_code ignored;
-  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
-  if (!place.empty()) std::filesystem::remove_all(place / name_, ignored);  // a child has used it
+  if (::getpid() == owner_ && !path_.empty()) std::filesystem::remove_all(path_, ignored);
 }
 
 const std::string& ScratchDirectory::path() {
   if (!path_.empty()) return path_;
+  PICCOLO_ASSERT(::getpid() == owner_, "a fork would create the directory, and its lock would end");
   const std::filesystem::path place = place_for_scratch();
   if (place.empty()) {
     throw std::system_error(EACCES, std::generic_category(),
                             "no temporary directory is writable and allows execution; set TMPDIR");
   }
-  const std::string path = place / name_;
-  const bool is_new = ::mkdir(path.c_str(), 0700) == 0;
-  if (!is_new && errno != EEXIST) throw_errno(path);
+  const std::string path = place / random_scratch_name();
+  if (::mkdir(path.c_str(), 0700) != 0) throw_errno(path);
   struct stat status{};
   lock_ = open_own_directory(path, status);
+  // If standard output is closed, it would have its number.
+  if (lock_.valid() && lock_.get() <= STDERR_FILENO)
+    lock_ = FileDescriptor(::fcntl(lock_.get(), F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
   if (!lock_.valid()) throw_errno(path);
   again_if_interrupted([this] { return ::flock(lock_.get(), LOCK_SH); });
-  if (is_new) remove_abandoned(place);
+  remove_abandoned(place);
   return path_ = path;
 }
 

@@ -59,7 +59,7 @@ std::int64_t PageCache::open_original() {
   const int links = is_real_memfd(original_file_) ? 0 : O_NOFOLLOW;
   original_ = os::FileDescriptor(
       ::open(original_file_.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY | links));
-  if (!original_.valid()) note_if_out_of_descriptors();
+  if (!original_.valid()) note_if_input_is_lost();
   return original_.valid() ? 0 : -errno;
 }
 

@@ -145,7 +145,12 @@ void note_unreadable_input(int error) noexcept {
   reached_limit = MachineLimit::memory;
   if (error == EMFILE || error == ENFILE) reached_limit = MachineLimit::descriptors;
   if (error == EFBIG) reached_limit = MachineLimit::file_size;
-  if (error == ESTALE) reached_limit = MachineLimit::changed_input;
+  if (error == ESTALE || error == ENOENT) reached_limit = MachineLimit::changed_input;
+}
+
+void note_if_input_is_lost() noexcept {
+  if (errno == ENOENT || errno == ESTALE) reached_limit = MachineLimit::changed_input;
+  note_if_out_of_descriptors();
 }
 
 void note_if_out_of_descriptors() noexcept {

@@ -42,6 +42,7 @@ class MachineUse {
 // These set `reached_limit`, and keep `errno`.
 void note_lack_of_memory() noexcept;
 void note_if_out_of_descriptors() noexcept;      // after a failed call, by `errno`
+void note_if_input_is_lost() noexcept;           // after a real file could not be opened
 void note_unreadable_input(int error) noexcept;  // that an `os::BaseTree` has thrown
 // False if `ulimit -d` or `ulimit -f` would be exceeded.
 bool may_map_data(std::uint64_t bytes) noexcept;

@@ -82,7 +82,7 @@ std::shared_ptr<const MappedObject> MappedObject::segment(Name name, std::uint64
 int MappedObject::open() const noexcept {
   const int opened = descriptor_ >= 0 ? ::fcntl(descriptor_, F_DUPFD_CLOEXEC, 0)
                                       : ::open(host_path_.c_str(), O_RDONLY | O_CLOEXEC);
-  if (opened < 0) note_if_out_of_descriptors();
+  if (opened < 0 && kind == Kind::file) note_if_input_is_lost();
   return opened;
 }
 

@@ -44,7 +44,8 @@ struct TreeContent {
 };
 
 // Functions throw std::system_error if the answer would depend on the state of the simulator: for
-// lack of descriptors or memory, or with ESTALE for a file that has changed while it was in use.
+// lack of descriptors or memory, with ESTALE for a file that has changed while it was in use, or
+// with ENOENT if the tree's own copy of a file was removed.
 class BaseTree {
  public:
   BaseTree() noexcept;

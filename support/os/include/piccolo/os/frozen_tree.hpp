@@ -21,6 +21,7 @@ namespace piccolo::os {
 class FrozenTree final : public BaseTree {
  public:
   // A file that stays in place is checked at each use: if it has changed, `content` throws ESTALE.
+  // If someone has removed a copy, it throws ENOENT.
   enum class Contents : std::uint8_t {
     in_place,
     copied,  // at first use, to a `ScratchDirectory`; unless there is no space, or beyond these:
@@ -38,6 +39,8 @@ class FrozenTree final : public BaseTree {
 
   // All answers so far, also those of processes that have ended.
   TreeIndex index() const;
+  // Throws as `content` does if any copy is missing.
+  void check_copies() const;
   const BaseTreePtr& source() const noexcept { return source_; }
   // For a program that this process starts.
   std::string address() const;
