@@ -30,6 +30,12 @@ std::optional<NextInstruction> NextInstruction::of(const CpuState& cpu) noexcept
   return next;
 }
 
+bool NextInstruction::is_atomic() const noexcept {
+  const auto is_memory = [](const auto& each) { return each.type == ZYDIS_OPERAND_TYPE_MEMORY; };
+  return (decoded_.attributes & ZYDIS_ATTRIB_HAS_LOCK) != 0 ||
+         (decoded_.mnemonic == ZYDIS_MNEMONIC_XCHG && std::ranges::any_of(operands(), is_memory));
+}
+
 bool NextInstruction::can_be_stepped() const noexcept {
   constexpr std::array mnemonics{ZYDIS_MNEMONIC_PUSHF, ZYDIS_MNEMONIC_PUSHFQ,
                                  ZYDIS_MNEMONIC_POPF,  ZYDIS_MNEMONIC_POPFQ,

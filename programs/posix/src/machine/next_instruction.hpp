@@ -35,6 +35,7 @@ class NextInstruction {
   std::span<const ZydisDecodedOperand> operands() const noexcept {
     return std::span(operands_).first(decoded_.operand_count);
   }
+  bool is_atomic() const noexcept;  // as that which takes a lock is
   // False if a single step would change what it does.
   bool can_be_stepped() const noexcept;
   // Empty if its operands do not tell all that it uses.

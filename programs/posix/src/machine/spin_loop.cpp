@@ -13,6 +13,7 @@
 #include "machine/guard.hpp"
 #include "machine/next_instruction.hpp"
 #include "machine/patch.hpp"
+#include "piccolo/core/random.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -75,7 +76,46 @@ void run_instructions(CpuState& cpu, std::size_t count) noexcept {
   }
 }
 
+// A loop can call a function twice, as it does for two locks, so a repeated address is not always
+// the end of an iteration. The rarest address of several iterations is. 0 if all are equally
+// frequent, or if the path has no two iterations.
+std::uint64_t rarest_of(std::span<const std::uint64_t> path) {
+  std::map<std::uint64_t, std::size_t> counts;
+  for (const std::uint64_t each : path) ++counts[each];
+  if (counts.empty()) return 0;
+  const auto [rarest, commonest] =
+      std::ranges::minmax_element(counts, {}, &decltype(counts)::value_type::second);
+  return rarest->second > 1 && commonest->second > rarest->second + 1 ? rarest->first : 0;
+}
+
+bool is_at_atomic(const CpuState& cpu) noexcept {
+  const std::optional<NextInstruction> next = NextInstruction::of(cpu);
+  return next && next->is_atomic();
+}
+
+std::size_t count_atomics(CpuState cpu, std::span<const std::uint64_t> path) noexcept {
+  std::size_t count = 0;
+  for (const std::uint64_t each : path) {
+    cpu.rip = each;
+    if (is_at_atomic(cpu)) ++count;
+  }
+  return count;
+}
+
 }  // namespace
+
+CpuStop run_to_atomic(CpuState& cpu, std::size_t skipped) {
+  for (std::size_t steps = 0; steps < SpinLoop::longest && (cpu.flags & trap_flag) == 0; ++steps) {
+    if (!skip_pause(cpu)) {
+      const std::optional<NextInstruction> next = NextInstruction::of(cpu);
+      if (is_patched_rdtsc(cpu.rip) || !next || !next->accesses(cpu)) break;
+      const CpuStop stop = run_one_instruction(cpu);
+      if (stop.reason != CpuStop::Reason::stepped) return stop;
+    }
+    if (is_at_atomic(cpu) && skipped-- == 0) return {CpuStop::Reason::stepped, {}};
+  }
+  return {CpuStop::Reason::stalled, {}};
+}
 
 std::size_t SpinLoop::known_length(std::uint64_t address) noexcept {
   const auto found = known_lengths.find(address & offset_mask);
@@ -104,22 +144,29 @@ CpuStop SpinLoop::search(CpuState& cpu, std::size_t most, bool skips_pauses) {
     if (!std::ranges::equal(read_ranges(), touched, {}, {}, &TouchedBytes::value_type::second))
       continue;
     remember(path);
+    atomics_ = count_atomics(cpu, path);
     go_to_smallest_state(cpu);
     return {CpuStop::Reason::spins, {}};
   }
+  rarest_ = rarest_of(path);
   return not_found;
 }
 
 CpuStop SpinLoop::search_counting(CpuState& cpu, std::size_t most) {
   std::vector<std::uint64_t> path;
+  std::uint64_t start = std::exchange(rarest_, 0);
   do {
+    if (cpu.rip == start) {
+      path.clear();
+      start = 0;
+    }
     const std::optional<NextInstruction> next = NextInstruction::of(cpu);
     if (path.size() == most || !next || !next->accesses(cpu) || (cpu.flags & trap_flag) != 0)
       return {CpuStop::Reason::stalled, {}};
     path.push_back(cpu.rip);
     const CpuStop stop = run_one_instruction(cpu);
     if (stop.reason != CpuStop::Reason::stepped) return stop;
-  } while (cpu.rip != path.front());
+  } while (start != 0 || cpu.rip != path.front());
   const CountingLoop loop = follow_counting_loop(cpu, path);
   if (loop.stop.reason != CpuStop::Reason::spins) return loop.stop;
   ranges_.clear();
@@ -127,6 +174,7 @@ CpuStop SpinLoop::search_counting(CpuState& cpu, std::size_t most) {
   content_ = read_ranges();
   remember(path);
   length_ = path.size();
+  atomics_ = count_atomics(cpu, path);
   kind_ = Kind::counts;
   return loop.stop;
 }
@@ -145,14 +193,17 @@ void SpinLoop::go_to_smallest_state(CpuState& cpu) {
   }
   run_instructions(cpu, steps_to_it);
   content_ = std::move(smallest.second);
-  turns_ = 0;
 }
 
 void SpinLoop::turn(CpuState& cpu) {
   if (kind_ == Kind::reads) return;
-  if (kind_ == Kind::counts) return run_instructions(cpu, length_);
-  constexpr std::uint64_t golden_ratio = 0x9e37'79b9'7f4a'7c15U;
-  run_instructions(cpu, ((++turns_ * golden_ratio) >> 32U) % length_);
+  if (kind_ == Kind::counts && atomics_ == 0) return run_instructions(cpu, length_);
+  const std::uint64_t choice = mix64(++turns_);
+  if (atomics_ == 0) {
+    run_instructions(cpu, choice % length_);
+  } else {
+    for (std::size_t left = choice % atomics_ + 1; left > 0; --left) run_to_atomic(cpu, 0);
+  }
   content_ = read_ranges();
 }
 

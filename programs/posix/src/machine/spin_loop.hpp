@@ -33,7 +33,7 @@ class SpinLoop {
   // `pause` ends the search, because the number of these decides when the thread yields. Only a
   // search that begins at the same place in each run may skip them.
   CpuStop search(CpuState& cpu, std::size_t most, bool skips_pauses = false);
-  // The same for a loop that counts; see counting_loop.hpp.
+  // The same for a loop that counts; see counting_loop.hpp. Call it after `search` has failed.
   CpuStop search_counting(CpuState& cpu, std::size_t most);
 
   // The length in instructions of a loop that an earlier search has found at this address, in any
@@ -50,6 +50,8 @@ class SpinLoop {
   // it to another place, and lets a counting loop count. The memory must not have changed.
   void turn(CpuState& cpu);
   bool needs_turns() const noexcept { return kind_ != Kind::reads; }
+  // Whether the loop has atomic instructions, and so may take a lock and release it again.
+  bool may_lock() const noexcept { return needs_turns() && atomics_ > 0; }
 
  private:
   enum class Kind : std::uint8_t { reads, changes_memory, counts };
@@ -59,9 +61,17 @@ class SpinLoop {
 
   std::vector<Range> ranges_;
   std::vector<std::byte> content_;
+  std::uint64_t rarest_ = 0;  // see `rarest_of`, for the last search that has failed
   std::size_t length_ = 0;
+  std::size_t atomics_ = 0;  // among these instructions
   Kind kind_ = Kind::reads;
-  std::uint64_t turns_ = 0;
+  std::uint64_t turns_ = 0;  // of all loops, or each would repeat the places of the one before
 };
+
+// A thread that polls under a lock is without that lock just before the atomic instruction that
+// takes it. This executes at least one instruction, and stops before the atomic one that follows
+// `skipped` others. Gives `stepped` there; `stalled` if it does not come soon; or any other stop
+// that the thread has reached.
+CpuStop run_to_atomic(CpuState& cpu, std::size_t skipped);
 
 }  // namespace piccolo::posix

@@ -26,6 +26,15 @@ struct FutexWait {
   std::optional<int> woken_at;  // the index of the futex that has ended the wait
 };
 
+// A woken thread is overtaken if the word changes again before it runs, as when the waker takes the
+// lock back.
+struct Overtaking {
+  std::uint64_t address = 0;                  // of its last wait
+  FutexPlace place;                           // of its last wake-up
+  std::optional<std::uint32_t> word_at_wake;  // until the thread runs
+  int times = 0;                              // in a row, at that place
+};
+
 struct FutexWaiter {
   enum class Kind : std::uint8_t {
     plain,
@@ -48,6 +57,7 @@ struct FutexWaiter {
 class Futexes {
  public:
   void add(const FutexWaiter& waiter);
+  const std::vector<FutexWaiter>& waiters() const noexcept { return waiters_; }
   // Also forgets that the thread was woken.
   void stop_waiting(Thread& thread) noexcept;
   // These return the number of threads, or -EINVAL if one of them waits for a lock.

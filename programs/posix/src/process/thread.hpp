@@ -155,6 +155,7 @@ class Thread final : public Waiter {
   std::uint64_t written = 0;  // bytes, which become the result if a signal interrupts the call
   int started_child = 0;      // that the thread waits for (vfork(2))
   FutexWait futex;
+  Overtaking overtaking;
   std::shared_ptr<void> wait_state;  // what a handler keeps while it waits; it knows the type
 
   // ---- signals ----

@@ -13,8 +13,10 @@
 #include <utility>
 
 #include "machine/debug_hooks.hpp"
+#include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
+#include "piccolo/os/busy_thread.hpp"
 #include "process/crash.hpp"
 #include "process/deadlock.hpp"
 #include "process/process_tree.hpp"
@@ -64,8 +66,9 @@ CpuStop Computation::run() {
   const AddressSpace::Account& account = process_.memory->account;
   if (account.granted != 0 || !account.is_open) process_.table.memory.update(process_);
   preemptor_.prepare_to_run();
+  const std::uint32_t turn = slice_.take_turn();
   offer_readings();
-  CpuStop stop = run_to_stop();
+  CpuStop stop = turn != 0 && process_.memory->is_concurrent ? run_turn(turn) : run_to_stop();
   while (!process_.has_ended()) {
     if (preemptor_.is_breakpoint(stop)) {
       is_preempted_ = preemptor_.stops_at_breakpoint();
@@ -76,9 +79,29 @@ CpuStop Computation::run() {
   }
   count_readings();
   if (stop.reason == CpuStop::Reason::yields) stop = search_after_yield();
-  if (stop.reason != CpuStop::Reason::yields) yields_ = 0;
+  if (stop.reason == CpuStop::Reason::yields) {
+    slice_.add_pauses(process_.env.clock.now());
+  } else if (turn == 0 || stop.reason != CpuStop::Reason::preempted) {
+    yields_ = 0;
+  }
   check_limits();
   return stop;
+}
+
+// The description of a busy thread is renewed only seldom, because it takes long.
+void Computation::note_tick() {
+  constexpr std::uint64_t growth = 4;
+  running_cpu().has_ticked = false;
+  watch_real_memory();
+  os::BusyThread* const busy = os::BusyThread::of_worker;
+  if (busy == nullptr || !busy->is_wanted || process_.has_ended()) return;
+  if (++ticks_ < growth * std::max<std::uint64_t>(busy->ticks, 1)) return;
+  const std::string text =
+      fmt::format("thread {} of `{}`{}", thread_.id, program_name(process_.started_with),
+                  place_and_stack(process_, thread_.cpu));
+  busy->text.at(text.copy(busy->text.data(), busy->text.size() - 1)) = '\0';
+  busy->is_polling = is_spinning_ || yields_ > 0 || slice_.is_polling();
+  busy->ticks = ticks_;
 }
 
 // The linker, a timer of processor time and a listed preemption must each see every reading.
@@ -123,9 +146,28 @@ CpuStop Computation::run_to_stop() {
   return stop;
 }
 
+// The pause is so long that each spinning thread looks at its memory meanwhile. If there is no
+// atomic instruction before the next system call, the thread goes on without a pause.
+CpuStop Computation::run_turn(std::uint32_t number) {
+  constexpr std::uint64_t atomics_max = 4;
+  process_.memory->clear_common_breakpoints();  // or the result would depend on them
+  thread_.cpu.clock.steps_end = thread_.cpu.clock.step;
+  const CpuStop stop = run_to_atomic(thread_.cpu, mix64(number) % atomics_max);
+  if (stop.reason == CpuStop::Reason::stepped) {
+    end_of_slice_ = GrowingPause::longest;
+  } else if (stop.reason != CpuStop::Reason::stalled) {
+    return stop;
+  }
+  return {CpuStop::Reason::preempted, {}};
+}
+
 // Through the vsyscall page, a call cannot be made again after a signal handler.
 bool Computation::begin_call(std::uint64_t call) {
   slice_.begin_call(call, process_.env.clock.now());
+  if (call != SYS_futex) {
+    is_spinning_ = false;
+    spins_with_locks_ = 0;
+  }
   const bool may_be_vsyscall = call == SYS_gettimeofday || call == SYS_time || call == SYS_getcpu;
   return is_preempted_ = !may_be_vsyscall && preemptor_.stops_at_call(call, false);
 }
@@ -193,7 +235,8 @@ CpuStop Computation::run_long() {
     }
     if (used >= first_search) {
       const std::size_t known = SpinLoop::known_length(thread_.cpu.rip);
-      stop = search(std::max(search_length(++ticks), known));
+      constexpr std::size_t iterations = 3;  // that a search needs at most
+      stop = search(std::max(search_length(++ticks), iterations * known));
       if (known != 0 && stop.reason == CpuStop::Reason::stalled) SpinLoop::forget(known);
     }
     if (stop.reason == CpuStop::Reason::stalled) stop = run_until_call(thread_.cpu);
@@ -256,13 +299,22 @@ void Computation::check_busy_time(Duration time, std::string_view detail) const 
                                        format_duration(time), detail));
 }
 
+// A thread that waits for the lock of a loop changes that lock, and so do other threads that poll
+// under it. The loop then runs and is found again. It must not be parked at the same place each
+// time, where it may hold the lock, and its pauses must keep growing.
 Task<void> Computation::wait_for_memory() {
   constexpr Duration worth_a_warning = std::chrono::seconds(10);
   const TimePoint begin = process_.env.clock.now();
-  GrowingPause pauses(first_pause);
+  is_spinning_ = true;
+  spins_with_locks_ = loop_.may_lock() ? spins_with_locks_ + 1 : 0;
+  if (spins_with_locks_ > 1) {
+    turn_loop();
+  } else {
+    pauses_of_loop_ = GrowingPause(first_pause);
+  }
   bool has_warned = false;
   for (;;) {
-    co_await pause(pauses.next());
+    co_await pause(pauses_of_loop_.next());
     if (process_.has_ended() || thread_.ended || process_.is_interrupted(thread_)) break;
     process_.memory->move_in();
     if (loop_.has_memory_changed()) break;
@@ -276,9 +328,14 @@ Task<void> Computation::wait_for_memory() {
       }
       process_.env.log.warn("{}", text.substr(0, text.find('\n')));
     }
-    if (loop_.needs_turns()) process_.memory->clear_common_breakpoints();
-    loop_.turn(thread_.cpu);
+    turn_loop();
+    if (running_cpu().has_ticked) note_tick();
   }
+}
+
+void Computation::turn_loop() {
+  if (loop_.needs_turns()) process_.memory->clear_common_breakpoints();
+  loop_.turn(thread_.cpu);
 }
 
 bool Computation::is_loop_endless() {

@@ -45,16 +45,15 @@ class Computation {
   static constexpr Duration first_pause = std::chrono::microseconds(1);
 
   void check_limits() {
-    if (RunningCpu& cpu = running_cpu(); cpu.has_ticked) {
-      cpu.has_ticked = false;
-      watch_real_memory();
-    }
+    if (running_cpu().has_ticked) note_tick();
     if (reached_limit != MachineLimit::none) report_reached_limit();
     process_.table.memory.enforce(process_);
   }
+  void note_tick();
   void offer_readings();
   void count_readings();
   CpuStop run_to_stop();
+  CpuStop run_turn(std::uint32_t number);
   CpuStop search(std::size_t most);
   CpuStop search_at_once();
   CpuStop search_after_yield();
@@ -62,6 +61,7 @@ class Computation {
   void note_long_run(Duration used);
   Task<void> pause(Duration time);
   Task<void> wait_for_memory();
+  void turn_loop();
   void check_busy_time(Duration time, std::string_view detail) const;
   bool is_loop_endless();
   std::string describe(std::string_view what, std::string_view advice = {}) const;
@@ -75,7 +75,12 @@ class Computation {
   Duration end_of_slice_{0};  // the pause that is due
   SpinLoop loop_;
   bool has_spun_ = false;
-  std::size_t yields_ = 0;  // in a row
+  // These two are about the time since its last system call other than futex(2).
+  bool is_spinning_ = false;
+  std::size_t spins_with_locks_ = 0;  // how often in a row it was found in a loop that may lock
+  GrowingPause pauses_of_loop_{first_pause};
+  std::uint64_t ticks_ = 0;  // for `os::BusyThread`
+  std::size_t yields_ = 0;   // in a row
   GrowingPause pauses_{first_pause};
 };
 

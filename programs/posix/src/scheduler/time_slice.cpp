@@ -42,7 +42,6 @@ bool is_lack_of_resource(std::int64_t result) noexcept {
 }  // namespace
 
 Duration GrowingPause::next() noexcept {
-  constexpr Duration longest = std::chrono::milliseconds(10);
   return std::exchange(next_, std::min(2 * next_, longest));
 }
 
@@ -54,8 +53,12 @@ void TimeSlice::begin_call(std::uint64_t call, TimePoint now) noexcept {
   if (call == SYS_sched_yield) yields_ = now == last_yield_ ? yields_ + 1 : 0;
 }
 
-void TimeSlice::note_time(TimePoint now) noexcept {
+void TimeSlice::note_time(TimePoint now, bool has_yielded) noexcept {
   if (std::exchange(now_, now) == now) return;
+  if (!has_yielded) {
+    turns_ = 0;
+    calls_to_turn_ = calls_to_first_turn;
+  }
   last_wait_ = now;
   calls_ = 0;
   pauses_ = GrowingPause(slice);
@@ -65,7 +68,8 @@ void TimeSlice::note_time(TimePoint now) noexcept {
 Duration TimeSlice::end_call(std::uint64_t call, std::int64_t result, TimePoint now) noexcept {
   constexpr std::uint32_t free_failures = 100;
   constexpr Duration time_of_failure = std::chrono::milliseconds(1);
-  note_time(now);
+  note_time(now, call == SYS_sched_yield);
+  --calls_to_turn_;
   if (call == SYS_sched_yield) last_yield_ = now;
   if (result < 0 && result >= -last_error_number && result != -EAGAIN) {
     failed_call_ = call;
@@ -76,6 +80,7 @@ Duration TimeSlice::end_call(std::uint64_t call, std::int64_t result, TimePoint 
     failures_ = now - std::exchange(last_failure_, now) < 2 * time_of_failure ? failures_ + 1 : 1;
     if (failures_ > free_failures) return time_of_failure;
   }
+  if (pause_after_call_.count() > 0) return std::exchange(pause_after_call_, Duration(0));
   if (++calls_ < calls_per_slice) return Duration(0);
   calls_ = 0;
   return pauses_.next();
@@ -87,20 +92,36 @@ void TimeSlice::resume(TimePoint stopped_at, TimePoint now) noexcept {
   }
 }
 
+// Turns need single steps, so they become rarer.
+std::uint32_t TimeSlice::plan_next_turn() noexcept {
+  constexpr std::uint32_t per_slice = 8;
+  constexpr std::uint32_t slices_max = 32;
+  calls_to_turn_ = std::int64_t{calls_per_slice} * std::min(1 + turns_ / per_slice, slices_max);
+  return ++turns_;
+}
+
+void TimeSlice::add_pauses(TimePoint now) noexcept {
+  note_time(now);
+  calls_to_turn_ -= calls_per_slice;
+}
+
 Duration TimeSlice::time_of_reading() const noexcept {
   return Duration(times_of_readings[std::min(readings_, longest_calibration + 1)]);
 }
 
 std::span<const std::uint16_t> TimeSlice::next_readings(TimePoint now) const noexcept {
   const std::uint32_t calls = now == now_ ? calls_ : 0;
+  const std::int64_t to_turn = now == now_ ? calls_to_turn_ : calls_to_first_turn;
+  const auto count = std::clamp<std::int64_t>(to_turn - 1, 0, calls_per_slice - 1 - calls);
   return std::span(times_of_readings)
-      .subspan(std::min(readings_, longest_calibration) + 1, calls_per_slice - 1 - calls);
+      .subspan(std::min(readings_, longest_calibration) + 1, static_cast<std::size_t>(count));
 }
 
 void TimeSlice::add_readings(std::uint32_t count, TimePoint now) noexcept {
   note_time(now);
   readings_ += count;
   calls_ += count;
+  calls_to_turn_ -= count;
 }
 
 Duration TimeSlice::time_of_yield() const noexcept {

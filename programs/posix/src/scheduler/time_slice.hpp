@@ -26,6 +26,8 @@ class GrowingPause {
   explicit GrowingPause(Duration first) noexcept : next_(first) {}
   Duration next() noexcept;
 
+  static constexpr Duration longest = std::chrono::milliseconds(10);
+
  private:
   Duration next_;
 };
@@ -39,6 +41,14 @@ class TimeSlice {
   // The thread continues after a pause or a preemption, neither of which is a wait.
   void resume(TimePoint stopped_at, TimePoint now) noexcept;
 
+  // A thread that polls may hold a lock at each of its calls, and so in each pause. It therefore
+  // gets a turn now and then, in which it pauses elsewhere. Returns the number of the turn that is
+  // due, or 0.
+  std::uint32_t take_turn() noexcept { return calls_to_turn_ > 0 ? 0 : plan_next_turn(); }
+  bool is_polling() const noexcept { return turns_ > 0 || yields_ > yields_of_polling; }
+  // The thread has stopped with `CpuStop::Reason::yields`, which counts as a whole slice.
+  void add_pauses(TimePoint now) noexcept;
+
   // For `FastClock`: the result of `time_of_reading` for each next reading that needs no pause, in
   // nanoseconds.
   std::span<const std::uint16_t> next_readings(TimePoint now) const noexcept;
@@ -48,6 +58,10 @@ class TimeSlice {
   // ---- for the current call ----
   Duration time_of_reading() const noexcept;
   Duration time_of_yield() const noexcept;
+  // The thread pauses after the call, so that another thread gets a lock first.
+  void give_way(Duration pause) noexcept { pause_after_call_ = pause; }
+  // The call has waited for a contended lock, which does not end a series of `sched_yield`.
+  void continue_yields(TimePoint now) noexcept { last_yield_ = now; }
   // `slack` is the timer slack, in nanoseconds.
   Duration time_of_sleep(Duration wanted, std::uint64_t slack) noexcept;
 
@@ -57,8 +71,11 @@ class TimeSlice {
 
  private:
   static constexpr Duration slice = std::chrono::microseconds(200);
+  static constexpr std::uint64_t yields_of_polling = 1000;
+  static constexpr std::int64_t calls_to_first_turn = 16'000;
 
-  void note_time(TimePoint now) noexcept;
+  void note_time(TimePoint now, bool has_yielded = false) noexcept;
+  std::uint32_t plan_next_turn() noexcept;
 
   TimePoint now_;  // at the end of the last call or pause
   TimePoint last_wait_;
@@ -66,6 +83,11 @@ class TimeSlice {
   GrowingPause pauses_{slice};
   std::uint64_t failed_call_ = 0;
   int error_ = 0;
+  Duration pause_after_call_{0};
+
+  // Since its last wait other than `sched_yield`.
+  std::uint32_t turns_ = 0;
+  std::int64_t calls_to_turn_ = calls_to_first_turn;
 
   // What it has done in a row.
   std::uint64_t readings_ = 0;

@@ -5,7 +5,9 @@
 #include <cerrno>
 #include <expected>
 #include <optional>
+#include <ranges>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "calls/process/threads.hpp"
@@ -13,6 +15,7 @@
 #include "fs/mounts.hpp"
 #include "piccolo/net_sim/host_info.hpp"
 #include "process/deadline.hpp"
+#include "scheduler/time_slice.hpp"
 #include "time/clocks.hpp"
 
 namespace piccolo::posix {
@@ -68,12 +71,22 @@ bool wait_for_deadline(const Call& call, const FutexTimeout& timeout) {
   return wait_until_clock(call.thread, clocks, *timeout.absolute_on, *timeout.time);
 }
 
+// Call it when a woken thread runs.
+void count_overtaking(const Call& call) {
+  Overtaking& own = call.thread.overtaking;
+  const std::optional<std::uint32_t> word = std::exchange(own.word_at_wake, std::nullopt);
+  const bool has_changed = word && word != call.process.read_value<std::uint32_t>(own.address);
+  if (own.times > 0) call.thread.time_slice->continue_yields(call.process.env.clock.now());
+  own.times = has_changed ? own.times + 1 : 0;
+}
+
 // For a thread that was queued. 0 or the index if it was woken since.
 SysResult keep_waiting(const Call& call, const FutexTimeout& timeout) {
   Thread& thread = call.thread;
   SysResult result = -ETIMEDOUT;
   if (thread.futex.woken_at) {
     result = *thread.futex.woken_at;
+    count_overtaking(call);
   } else if (wait_for_deadline(call, timeout)) {
     if (timeout.time && thread.interruption == Interruption::usual)
       thread.interruption = Interruption::fails;
@@ -98,6 +111,7 @@ SysResult wait_at(const Call& call, const FutexWord& word, std::uint32_t expecte
   if (bits == 0) return -EINVAL;
   if (const SysResult compared = compare_word(call, word, expected)) return compared;
   call.process.table.futexes.add({&call.process, &call.thread, word.place, bits});
+  call.thread.overtaking.address = word.address;
   return keep_waiting(call, timeout);
 }
 
@@ -245,8 +259,37 @@ SysResult wake_and_change(const Call& call, const FutexRequest& request, const F
   return more < 0 ? more : woken + more;
 }
 
-SysResult with_one_word(const Call& call, const FutexRequest& request) {
+// On Linux, a woken thread races for the lock with its waker and with the others that were woken,
+// and wins in the end. Here it could lose in the same way each time, so they give way to it.
+SysResult wake_waiters(const Call& call, const FutexRequest& request, std::uint32_t bits) {
+  constexpr int overtaken_max = 8;
   Futexes& futexes = call.process.table.futexes;
+  const FutexWord& word = request.word;
+  const int most = at_least_one(request.value);
+  const auto is_woken = [&](const FutexWaiter& each) {
+    return each.place == word.place && (each.bits & bits) != 0;
+  };
+  auto woken = futexes.waiters() | std::views::filter(is_woken) | std::views::take(most);
+  const Thread* loser = nullptr;
+  for (const FutexWaiter& each : woken) {
+    Overtaking& its = each.thread->overtaking;
+    if (std::exchange(its.place, word.place) != word.place) its.times = 0;
+    its.word_at_wake = call.process.read_value<std::uint32_t>(word.address);
+    if (its.times >= (loser != nullptr ? loser->overtaking.times + 1 : overtaken_max))
+      loser = each.thread;
+  }
+  if (loser != nullptr) {
+    // It varies, so that it does not keep ending just when another thread releases the lock.
+    const Duration pause = std::chrono::microseconds(1) + Duration(loser->overtaking.times);
+    call.thread.time_slice->give_way(pause);
+    for (const FutexWaiter& each : woken) {
+      if (each.thread != loser) each.thread->time_slice->give_way(pause);
+    }
+  }
+  return futexes.wake(word.place, most, bits);
+}
+
+SysResult with_one_word(const Call& call, const FutexRequest& request) {
   const FutexWord& word = request.word;
   switch (request.command) {
     case FUTEX_WAIT:
@@ -254,10 +297,10 @@ SysResult with_one_word(const Call& call, const FutexRequest& request) {
     case FUTEX_WAIT_BITSET:
       return wait_at(call, word, request.value, request.third_value, request.timeout);
     case FUTEX_WAKE:
-      return futexes.wake(word.place, at_least_one(request.value));
+      return wake_waiters(call, request, UINT32_MAX);
     case FUTEX_WAKE_BITSET:
       if (request.third_value == 0) return -EINVAL;
-      return futexes.wake(word.place, at_least_one(request.value), request.third_value);
+      return wake_waiters(call, request, request.third_value);
     case FUTEX_TRYLOCK_PI: {
       const SysResult owner = try_lock(call, word, call.thread.id, false);
       return owner > 0 ? -EAGAIN : owner;
