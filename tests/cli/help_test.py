@@ -20,7 +20,8 @@ EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--trace": "none", "--merma
 OPTIONS = {
     "sim": WORLD | LISTED | CAMPAIGN,
     "replay": WORLD | LISTED | EXPORTS | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none",
-                                "--break": "none", "--nearby": "none", "--nearby-runs": None, "--follow": "none"},
+                                "--break": "none", "--nearby": "none", "--nearby-runs": None, "--follow": "none",
+                                "--seed-timeout": "none"},
     "debug": {option: value for option, value in WORLD.items() if option != "--report"} | LISTED
     | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none", "--break": "none", "--at": "none",
        "--nearby": "none"},

@@ -6,7 +6,7 @@ import subprocess
 
 from schedules import subject
 from support import main, piccolo
-from workspace import BUSY_LIMIT, CALM, RunTest
+from workspace import BUSY_LIMIT, CALM, IDLE, RunTest
 
 LIBRARY = r"""
 #include <stdio.h>
@@ -80,6 +80,17 @@ class Processes(RunTest):
             with self.subTest(loop=loop):
                 self.passes(subject(), loop)
 
+    def test_a_thread_that_polls_under_a_lock_lets_another_one_take_it(self):
+        for lock, inside in (("mutex", "nothing"), ("two-mutexes", "count"), ("mutex", "sleep"),
+                             ("spin-lock", "yield"), ("spin-lock", "read-clock")):
+            with self.subTest(lock=lock, inside=inside):
+                # Without faults, no preemption helps the other thread.
+                client = f"{subject()} poll {lock} {inside}; echo ended with $?"
+                self.expect(0, ["replay", "1", *IDLE, "--client", client, *CALM, "--seed-timeout", "20s"], "ended with 0")
+
+    def test_a_thread_that_is_woken_together_with_a_poller_wins_in_the_end(self):
+        self.passes(subject("musl"), "poll", "write-lock", "yield", seeds="1..10")
+
     def test_pause_does_not_renew_a_time_slice(self):
         self.passes(subject(), "spin-with-calls")
 
@@ -110,8 +121,15 @@ class Processes(RunTest):
 
     def test_another_loop_is_a_limit_and_not_a_bug(self):
         self.expect(6, ["stress", "--seeds", "1..1", "--seed-timeout", BUSY_LIMIT, "--", subject(), "hash"],
-                    "simulator limit: seed 1 did not finish", "in hash at schedules.c:",
+                    "simulator limit: seed 1 did not finish", "in hash at schedules.c:", "(libc.so.6)\n",
                     "may be waiting for time or another thread")
+
+    def test_the_time_limit_of_a_replay_shows_the_thread_that_polls(self):
+        output = self.expect(6, ["stress", "replay", "1", "--seed-timeout", BUSY_LIMIT, "--duration", "24h", "--",
+                                 subject(), "poll", "mutex", "yield-forever"],
+                             "seed 1 did not finish", "with a busy loop of thread")
+        self.assertRegex(output, r"\n.*poll_under_lock at schedules.c:")
+        self.assertNotIn("raise --seed-timeout", output)
 
 
 if __name__ == "__main__":

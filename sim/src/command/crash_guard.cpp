@@ -9,7 +9,6 @@
 #include <optional>
 
 #include "piccolo/os/base_tree.hpp"
-#include "piccolo/os/child_process.hpp"
 #include "results/simulator_limits.hpp"
 #include "workers/worker_process.hpp"
 
@@ -29,12 +28,14 @@ void add_no_fork_flag(args::Command& command, bool& no_fork) {
                    "Run in this process instead of forking workers, for debuggers");
 }
 
-CrashGuard::CrashGuard(bool fork) {
+CrashGuard::CrashGuard(bool fork, const std::function<bool(os::ChildProcess&)>& gives_up) {
   if (!fork) return;
   const ChildSignal child_signal;
   record_->run = 0;
   std::optional<os::ChildProcess> child = os::ChildProcess::fork();
   if (!child) return;
+  crashed_ = gives_up(*child);
+  if (crashed_) return;
   status_ = child->wait();
   crashed_ = WIFSIGNALED(status_)
                  ? is_crash(WTERMSIG(status_)) || limit_behind_status(status_).has_value()

@@ -3,6 +3,9 @@
 // Commands that run one seed use a separate process, so that the calling process can report a
 // crash.
 
+#include <functional>
+
+#include "piccolo/os/child_process.hpp"
 #include "piccolo/sim/detail/args.hpp"
 #include "workers/worker_record.hpp"
 
@@ -16,7 +19,10 @@ class CrashGuard {
   // Forks. The constructor returns in the new process, which then executes the command. The calling
   // process waits for it and ends with the same status. If the new process crashed, the constructor
   // also returns in the calling process. Does nothing if `fork` is false.
-  explicit CrashGuard(bool fork);
+  //
+  // The calling process first calls `gives_up`. If that returns true, the new process is killed,
+  // and counts as crashed.
+  CrashGuard(bool fork, const std::function<bool(os::ChildProcess&)>& gives_up);
   // After the destructor, the end of the process does not count as a crash of the run.
   ~CrashGuard();
   CrashGuard(const CrashGuard&) = delete;

@@ -52,6 +52,14 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
         ->type_name("TEXT")
         ->default_str("none");
   }
+  if (command->get_option_no_throw("--seed-timeout") == nullptr) {
+    command
+        ->add_option("--seed-timeout", flags->seed_timeout,
+                     "Limit for the run, as in a campaign. It does not apply with --no-fork, "
+                     "--step or --break")
+        ->type_name("TIME")
+        ->default_str("none");
+  }
   command->callback([flags, &program, called, &exit_code] {
     const std::uint64_t seed = seed_or_repro(flags->seed, *flags, program.worlds);
     if (flags->only_trace_hash) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <cstdio>
 #include <iostream>
 #include <optional>
@@ -19,6 +20,7 @@
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/choice_lines.hpp"
+#include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/run_policy.hpp"
 #include "workers/perform.hpp"
@@ -40,6 +42,10 @@ void print_at_once(std::string_view text) {
 }
 
 }  // namespace
+
+Duration parse_seed_timeout(std::string_view text) {
+  return text == "none" ? Duration(0) : parse_budget("--seed-timeout", text);
+}
 
 void add_output_flags(args::Command& command, SingleRunFlags& flags) {
   command.add_flag("--json", flags.json, "Print the result as JSON");
@@ -213,16 +219,41 @@ RunResult crash_of(const ChosenWorld& chosen, std::uint64_t seed, int status) {
   return run;
 }
 
+// The result of the seed if it reaches the limit before `command` ends. That process also prints a
+// log, waits for its reader and repeats the run, so its own time says little. A worker therefore
+// runs the seed beside it, as in a campaign. Most commands end before that worker is needed.
+std::optional<RunResult> run_at_limit(const SingleRunFlags& flags,
+                                      std::span<const WorldDescription> worlds, std::uint64_t seed,
+                                      Duration limit, os::ChildProcess& command) {
+  constexpr int parts_of_limit = 10;
+  if (command.ends_within(std::chrono::ceil<std::chrono::milliseconds>(limit / parts_of_limit)))
+    return std::nullopt;
+  const ChosenWorld chosen = choose_world_to_run(flags, worlds);
+  Runner runner({*chosen.world, chosen.scenario}, {.patience = limit, .ends_slow_runs = true});
+  std::optional<RunReply> reply = runner.run_while({.seed = seed, .wants = {.explanation = true}},
+                                                   [&command] { return !command.has_ended(); });
+  if (!reply || !reply->result.violation || command.has_ended()) return std::nullopt;
+  const bool hangs = is_from(*reply->result.violation, Failure::Origin::worker_hang);
+  if (!hangs && !is_unfinished(reply->result)) return std::nullopt;
+  return std::move(reply->result);
+}
+
 }  // namespace
 
 int run_guarded(const std::string& called, const SingleRunFlags& flags,
                 std::span<const WorldDescription> worlds, std::uint64_t seed,
                 const std::function<int()>& run) {
-  const CrashGuard guard(!flags.no_fork && !flags.log.break_at);
+  const Duration limit = parse_seed_timeout(flags.seed_timeout.value_or("none"));
+  std::optional<RunResult> at_limit;
+  const CrashGuard guard(!flags.no_fork && !flags.log.break_at, [&](os::ChildProcess& command) {
+    if (limit > Duration(0) && !flags.log.step)
+      at_limit = run_at_limit(flags, worlds, seed, limit, command);
+    return at_limit.has_value();
+  });
   if (!guard.crashed()) return run();
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   const CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, false);
-  const RunResult crash = crash_of(chosen, seed, guard.status());
+  const RunResult crash = at_limit ? *at_limit : crash_of(chosen, seed, guard.status());
   if (flags.quiet) print_aside(flags.json ? json_of_run(head, crash) : text_of_run(head, crash));
   return finish_run(flags, chosen, head, crash);
 }

@@ -19,8 +19,12 @@ struct SingleRunFlags : WorldFlags, ReportFlags {
   bool no_fork = false;
   bool as_test = false;  // see `judge_repro`
   std::optional<std::string> nearby_runs;
+  std::optional<std::string> seed_timeout;
   std::optional<std::string> follow;  // a text, whose path is printed in place of the log
 };
+
+// The value of --seed-timeout; zero for `none`.
+Duration parse_seed_timeout(std::string_view text);
 
 void add_output_flags(args::Command& command, SingleRunFlags& flags);
 
@@ -33,7 +37,8 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
                std::span<const WorldDescription> worlds, std::uint64_t seed, bool strict);
 
 // Calls `run` in a separate process, except with --no-fork or --break, which are for debuggers. A
-// crash in that process is reported as a violation. Returns the exit code.
+// crash in that process is reported as a violation, and --seed-timeout ends it. Returns the exit
+// code.
 int run_guarded(const std::string& called, const SingleRunFlags& flags,
                 std::span<const WorldDescription> worlds, std::uint64_t seed,
                 const std::function<int()>& run);

@@ -53,6 +53,7 @@ void CampaignResult::Unfinished::add(const Unfinished& other) {
   if (other.seeds > 0 && (seeds == 0 || other.first_seed < first_seed)) {
     first_seed = other.first_seed;
     reason = other.reason;
+    stack = other.stack;
   }
   seeds += other.seeds;
 }
@@ -60,7 +61,10 @@ void CampaignResult::Unfinished::add(const Unfinished& other) {
 void CampaignResult::add(const RunResult& run) {
   program_files.insert(run.program_files.begin(), run.program_files.end());
   if (is_unfinished(run)) {
-    return unfinished.add({1, run.seed, run.violation->headline()});
+    const std::string& message = run.violation->failure.message;
+    const std::size_t newline = message.find('\n');
+    return unfinished.add({1, run.seed, run.violation->headline(),
+                           newline == std::string::npos ? "" : message.substr(newline + 1)});
   }
   totals.add(run.totals);
   if (!run.violation) return;

@@ -82,14 +82,16 @@ CampaignEnd end_in(const Json& json) {
 
 Json json_of_unfinished(const CampaignResult::Unfinished& unfinished) {
   if (unfinished.seeds == 0) return {{"seeds", 0}};
-  return {{"seeds", unfinished.seeds},
-          {"first_seed", unfinished.first_seed},
-          {"reason", unfinished.reason}};
+  Json json{{"seeds", unfinished.seeds},
+            {"first_seed", unfinished.first_seed},
+            {"reason", unfinished.reason}};
+  if (!unfinished.stack.empty()) json["stack"] = unfinished.stack;
+  return json;
 }
 
 CampaignResult::Unfinished unfinished_in(const Json& json) {
   return {json.at("seeds").get<std::uint64_t>(), json.value("first_seed", std::uint64_t{0}),
-          one_line(json.value("reason", ""))};
+          one_line(json.value("reason", "")), printable_lines(json.value("stack", ""))};
 }
 
 Json json_of_head(const CampaignHead& head) {

@@ -1,7 +1,8 @@
 #pragma once
 
 // Tells the limits of the simulator from the bugs of programs. A run that reaches a limit is
-// unfinished: it has neither passed nor failed. Each text is one line with the limit and the fix.
+// unfinished: it has neither passed nor failed. Each text is one line with the limit and the fix,
+// which the stack of a thread may follow.
 
 #include <cstdint>
 #include <exception>

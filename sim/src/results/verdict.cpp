@@ -308,10 +308,11 @@ std::vector<Shortfall> shortfalls(const Report& report) {
       unfinished.seeds > 0) {
     const std::string others =
         unfinished.seeds == 1 ? "" : fmt::format(" and {} more", grouped(unfinished.seeds - 1));
-    found.push_back({"all seeds finish",
-                     fmt::format("seed {}{} did not finish: {}", unfinished.first_seed, others,
-                                 unfinished.reason),
-                     true, true});
+    found.push_back(
+        {"all seeds finish",
+         fmt::format("seed {}{} did not finish: {}{}{}", unfinished.first_seed, others,
+                     unfinished.reason, unfinished.stack.empty() ? "" : "\n", unfinished.stack),
+         true, true});
   }
   if (totals.runs == 0) {
     const bool late = report.result.end == CampaignEnd::time_budget;

@@ -102,6 +102,10 @@ RunResult aborted_run(std::uint64_t seed, const WorkerDeath& death, Failure::Ori
   sections.push_back(section("last log lines", lines_of(death.log), log_lines));
   if (const Lines errors = lines_of(death.errors); errors.size() > 1)
     sections.push_back(section("standard error", errors, errors.size()));
+  // From its first second on, a long computation has its stack in standard error.
+  if (const Lines busy = lines_of(death.busy_thread);
+      origin == Failure::Origin::worker_hang && death.errors.empty() && !busy.empty())
+    sections.push_back(section("busiest thread", busy, busy.size()));
   const std::vector<std::string>& stack = functions_of(death.frames);
   sections.push_back(section("stack", Lines(stack.begin(), stack.end()), stack.size()));
   describe_failure(run);
@@ -143,6 +147,10 @@ WorkerDeath::WorkerDeath(const WorkerProcess& worker)
     place = fmt::format("process {} on host {}", record.process.data(), record.host.data());
   }
   log.assign(record.log.data(), std::min(record.log_bytes, record.log.size()));
+  if (const os::BusyThread& busy = record.busy_thread; busy.ticks > 0) {
+    busy_thread.assign(busy.text.begin(), std::ranges::find(busy.text, '\0'));
+    is_polling = busy.is_polling;
+  }
   frames.assign(record.frames.begin(),
                 record.frames.begin() + static_cast<std::ptrdiff_t>(
                                             std::min(record.frame_count, record.frames.size())));
@@ -181,10 +189,19 @@ RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration pat
 }
 
 RunResult slow_run(std::uint64_t seed, const WorkerDeath& death, Duration patience) {
-  return unfinished_run(
-      seed, fmt::format("the run was still advancing at {} s when it reached its limit of {} of "
-                        "CPU time; raise --seed-timeout, or use a shorter --duration",
-                        format_seconds(death.virtual_time), format_duration(patience)));
+  std::string text =
+      fmt::format("the run was still advancing at {} s when it reached its limit of {} of CPU time",
+                  format_seconds(death.virtual_time), format_duration(patience));
+  if (death.is_polling) {
+    std::string thread = death.busy_thread;
+    thread.insert(std::min(thread.find('\n'), thread.size()),
+                  "; if that loop should have ended, find out why it has not; otherwise let it "
+                  "sleep, or allow more time with --seed-timeout");
+    return unfinished_run(seed, text + ", with a busy loop of " + thread);
+  }
+  text += "; raise --seed-timeout, or use a shorter --duration";
+  if (!death.busy_thread.empty()) text += "\nthe busiest thread was " + death.busy_thread;
+  return unfinished_run(seed, std::move(text));
 }
 
 }  // namespace piccolo::sim

@@ -22,6 +22,8 @@ struct WorkerDeath {
   std::string place;          // "process n2 on host h2"; empty if no process was being executed
   std::string log;            // its last lines
   std::vector<void*> frames;  // of the stack, innermost first
+  std::string busy_thread;    // see `os::BusyThread`; empty if there is none
+  bool is_polling = false;    // that thread
 };
 
 // "SIGSEGV", or "exit code 3"; `status` is that of `waitpid`.
@@ -35,7 +37,7 @@ RunResult crashed_run(std::uint64_t seed, const WorkerDeath& death);
 
 // A violation of `hang`, with the same details.
 RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration patience);
-// An unfinished run, which was still advancing.
+// An unfinished run, which was still advancing. It has the stack of its busiest thread.
 RunResult slow_run(std::uint64_t seed, const WorkerDeath& death, Duration patience);
 
 }  // namespace piccolo::sim

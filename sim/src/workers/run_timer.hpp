@@ -22,6 +22,7 @@ class RunTimer {
 
   // Whether the current run has had no event for this long.
   bool hangs(Duration limit) const noexcept { return is_watched_ && total_ - last_event_ > limit; }
+  bool has_taken(Duration time) const noexcept { return total_ - start_ > time; }
   // Whether it has taken this long, and still advances.
   bool is_slow(Duration limit) const noexcept;
 

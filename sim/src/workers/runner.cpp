@@ -294,6 +294,11 @@ void Runner::Worker::reset() {
 void Runner::finish(Run& run, RunResult result) {
   result = with_limits_recognised(std::move(result));
   if (!is_unfinished(result)) excuse_if_known(result, subject_.scenario.known);
+  try {
+    check_inputs_of(result);
+  } catch (const std::system_error&) {
+    run.reply.error = std::current_exception();
+  }
   run.reply.result = std::move(result);
   finished_.push_back(std::move(run));
 }
@@ -368,6 +373,7 @@ void Runner::stop_if_hung(Worker& worker) const {
     return;
   }
   if (options_.patience <= Duration(0)) return;
+  if (worker.timer.has_taken(options_.patience / 2)) worker.process->ask_for_busy_thread();
   worker.is_slow = options_.ends_slow_runs && worker.timer.is_slow(options_.patience);
   if (!worker.is_slow && !worker.timer.hangs(options_.patience)) return;
   worker.given_up = worker.timer.run();

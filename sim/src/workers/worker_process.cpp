@@ -98,6 +98,7 @@ os::ChildProcess WorkerProcess::start(const Work& work) {
 void WorkerProcess::be_the_worker(const Work& work, int socket) {
   os::again_if_interrupted([&] { return dup2(errors_.get(), STDERR_FILENO); });
   socket_ = {};
+  os::BusyThread::of_worker = &record_->busy_thread;
   RunWatch watch(*record_);
   install_worker_signals(*record_, watch);
   work(socket, *record_, watch);

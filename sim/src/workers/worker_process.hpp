@@ -42,6 +42,8 @@ class WorkerProcess {
   WorkerProcess& operator=(const WorkerProcess&) = delete;
 
   const WorkerRecord& record() const noexcept { return *record_; }
+  // The record gets the answer. The question lasts until the end of the current run.
+  void ask_for_busy_thread() const noexcept { record_->busy_thread.is_wanted = true; }
   // Of all its processes. Nothing if the one that runs has just ended.
   std::optional<Duration> cpu_time() const noexcept;
   bool is_sleeping() const;

@@ -29,6 +29,8 @@ void RunWatch::begin(PrintedLines* output) noexcept {
 void RunWatch::resume() noexcept {
   record_.since = Duration(std::chrono::steady_clock::now().time_since_epoch()).count();
   record_.is_watched = true;
+  record_.busy_thread.is_wanted = false;
+  record_.busy_thread.ticks = 0;
 }
 
 void RunWatch::begin_unwatched() noexcept {

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "piccolo/os/busy_thread.hpp"
 #include "piccolo/os/shared_value.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "workers/printed_lines.hpp"
@@ -40,6 +41,8 @@ struct WorkerRecord {
   std::array<char, 64> host{};
   std::size_t frame_count = 0;  // of the stack, innermost first
   std::array<void*, 48> frames{};
+
+  os::BusyThread busy_thread;
 
   // The last lines of the run's log, if it is kept.
   std::size_t log_bytes = 0;

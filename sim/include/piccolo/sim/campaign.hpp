@@ -72,6 +72,7 @@ struct CampaignResult {
     std::uint64_t seeds = 0;
     std::uint64_t first_seed = 0;
     std::string reason = {};  // of the first seed: one line with the limit and the fix
+    std::string stack = {};   // of the thread that kept that seed busy, in lines; can be empty
     void add(const Unfinished& other);
   };
 
