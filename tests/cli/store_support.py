@@ -2,12 +2,11 @@
 
 import json
 import os
-import random
 import re
 import shutil
 import signal
-import socket
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
@@ -15,27 +14,14 @@ from pathlib import Path
 import support
 from support import PATIENCE, CliTest, piccolo
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from ports import free_ports  # noqa: E402
+
 
 def redis(port, *words):
     """What redis-cli prints."""
     command = ["redis-cli", "-p", str(port), *words]
     return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False).stdout.rstrip("\n")
-
-
-def free_ports(count):
-    """Returns the first of `count` consecutive free ports, below the ephemeral range and above those of the demo."""
-    while True:
-        first = random.randrange(10000, 30000)
-        sockets = []
-        try:
-            for port in range(first, first + count):
-                sockets.append(socket.create_server(("127.0.0.1", port)))
-            return first
-        except OSError:
-            continue
-        finally:
-            for each in sockets:
-                each.close()
 
 
 def runs(pid):

@@ -1,15 +1,18 @@
 """Real nodes for the end-to-end tests. $PICCOLO is the path of the program."""
 
 import os
-import random
 import re
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import threading
 import time
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from ports import free_ports  # noqa: E402, F401
 
 PICCOLO = os.environ.get("PICCOLO", "build/release/bin/piccolo")
 PATIENCE = 30  # seconds until an expected event counts as missing; passing tests do not wait this long
@@ -20,22 +23,6 @@ hold = "300ms"
 retry = "200ms"
 retry_max = "200ms"
 """
-
-
-def free_ports(count):
-    """Returns the first of `count` consecutive free ports, below the ephemeral range."""
-    while True:
-        first = random.randrange(10000, 30000)
-        sockets = []
-        try:
-            for port in range(first, first + count):
-                sockets.append(socket.create_server(("127.0.0.1", port)))
-            return first
-        except OSError:
-            continue
-        finally:
-            for each in sockets:
-                each.close()
 
 
 def config(hosts, port, host="127.0.0.1", timing=QUICK):

@@ -1,7 +1,5 @@
 """A store of three real processes."""
 
-import subprocess
-
 from store_support import free_ports, redis
 
 
@@ -15,13 +13,19 @@ class ThreeMembers:
         self.processes = {}
         for port in self.ports:
             self.start(port)
-        test.wait_until(lambda: all(redis(port, "SET", "ready", "yes", "EX", "3600") == "OK" for port in self.ports),
-                        "the store has been created")  # fmt: skip
+        test.wait_until(lambda: all(map(self.takes_writes, self.ports)), "the store has been created")
+
+    def takes_writes(self, port):
+        code = self.processes[port].poll()
+        if code is not None:
+            self.test.fail(f"a member ended with exit code {code}:\n{(self.test.folder / f'{port}.log').read_text()}")
+        return redis(port, "SET", "ready", "yes", "EX", "3600") == "OK"
 
     def start(self, port):
         peers = [word for each in self.ports for word in ("--peer", f"127.0.0.1:{each - 1}")]
         words = ["--directory", str(port), "--bind-port", str(port - 1), "--client-port", str(port), *peers]
-        self.processes[port] = self.test.start("node", *words, stderr=subprocess.DEVNULL)
+        with open(self.test.folder / f"{port}.log", "a", encoding="utf-8") as log:
+            self.processes[port] = self.test.start("node", *words, stderr=log)
 
     def leader(self):
         def leaders():
