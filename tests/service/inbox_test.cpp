@@ -1,5 +1,6 @@
 #include "piccolo/core/inbox.hpp"
 
+#include <mutex>
 #include <thread>
 
 #include "piccolo/core/offload.hpp"
@@ -83,6 +84,94 @@ Task<void> blocked_job(Env& env) {
 
 BOTH_WORLDS("offloaded work that waits for room neither ends nor sends anything else") {
   co_await blocked_job(env);
+}
+
+// Sends the numbers from 0 until a send fails, and notes how many have succeeded.
+Task<void> send_numbers(Env& env, std::vector<Inbox<int>::Sender> senders, int& accepted) {
+  const auto work = [senders] {
+    int number = 0;
+    while (number < 50 &&
+           senders.at(static_cast<std::size_t>(number) % senders.size()).send_blocking(number))
+      ++number;
+    return number;
+  };
+  const Result<int> sent = co_await offload(env, work);
+  accepted = sent.value();
+}
+
+Task<std::vector<int>> receive_until_closed(Env& env, Inbox<int>& inbox) {
+  std::vector<int> values;
+  for (;;) {
+    const Result<int> value = co_await inbox.receive(env);
+    if (!value) co_return values;
+    values.push_back(*value);
+  }
+}
+
+BOTH_WORLDS("every value whose send has succeeded arrives, although the inboxes are closed early") {
+  Inbox<int> even(2);
+  Inbox<int> odd(2);
+  int accepted = 0;
+  Scope scope(env.executor);
+  scope.spawn(send_numbers(env, {even.sender(), odd.sender()}, accepted));
+  const Result<int> first = co_await even.receive(env);
+  CHECK(first == 0);
+  odd.close();
+  const std::vector<int> odds = co_await receive_until_closed(env, odd);
+  even.close();
+  const std::vector<int> evens = co_await receive_until_closed(env, even);
+  co_await scope.join();
+  CHECK(std::ssize(odds) + std::ssize(evens) + 1 == accepted);
+  CHECK((std::ranges::is_sorted(odds) && std::ranges::is_sorted(evens)));
+}
+
+// The jobs share a counter, so the order of their sends is known.
+struct Counter {
+  std::mutex mutex;
+  int next = 0;
+};
+
+Task<void> send_counted(Env& env, Inbox<int>::Sender sender, std::shared_ptr<Counter> counter) {
+  const auto work = [sender, counter] {
+    const std::scoped_lock lock(counter->mutex);
+    for (int each = 0; each < 20; ++each) sender.send_blocking(counter->next++).value();
+  };
+  co_await offload(env, work);
+}
+
+BOTH_WORLDS("values of several jobs arrive in the order in which they were sent") {
+  Inbox<int> inbox(2);
+  const auto counter = std::make_shared<Counter>();
+  Scope scope(env.executor);
+  for (int job = 0; job < 3; ++job) scope.spawn(send_counted(env, inbox.sender(), counter));
+  for (int each = 0; each < 60; ++each) {
+    const Result<int> got = co_await inbox.receive(env);
+    CHECK(got == each);
+  }
+  co_await scope.join();
+}
+
+Task<void> send_then_close(Env& env, Inbox<int>::Sender rows, Inbox<int>& notes) {
+  const auto work = [rows, &notes] {
+    for (int row = 0; row < 3; ++row) rows.send_blocking(row).value();
+    const Inbox<int>::Sender sender = notes.sender();
+    const bool two_fit = sender.send_blocking(0) && sender.try_send(1);
+    notes.close();
+    return two_fit && !sender.send_blocking(2) && !sender.try_send(3);
+  };
+  const Result<bool> as_expected = co_await offload(env, work);
+  CHECK(as_expected == true);
+}
+
+BOTH_WORLDS("work that has waited for room keeps the order of `try_send` and `close`") {
+  Inbox<int> rows(1);
+  Inbox<int> notes(4);
+  Scope scope(env.executor);
+  scope.spawn(send_then_close(env, rows.sender(), notes));
+  for (int row = 0; row < 3; ++row) co_await rows.receive(env);
+  const std::vector<int> received = co_await receive_until_closed(env, notes);
+  CHECK(received == std::vector{0, 1});
+  co_await scope.join();
 }
 
 struct Event {

@@ -1,5 +1,6 @@
 #include "piccolo/core/detail/inbox_state.hpp"
 
+#include <algorithm>
 #include <condition_variable>
 #include <memory>
 #include <utility>
@@ -22,7 +23,7 @@ class InboxState::Waiting {
   ~Waiting() {
     const std::scoped_lock lock(inbox_.mutex_);
     inbox_.wakers(side_).erase(place_);
-    inbox_.wake(side_);
+    if (side_ != Side::paused_work) inbox_.wake(side_);
   }
   Waiting(const Waiting&) = delete;
   Waiting& operator=(const Waiting&) = delete;
@@ -46,48 +47,59 @@ InboxState::InboxState(std::size_t capacity) noexcept : capacity_(capacity) {
 InboxState::~InboxState() = default;
 
 bool InboxState::must_wait(Side side) const noexcept {
-  return !is_closed_ && (side == Side::sender ? size_ >= capacity_ : size_ == 0);
+  const std::uint64_t size = visible_ - taken_;
+  return !is_closed_ && (side == Side::sender ? size >= capacity_ : size == 0);
 }
 
 Result<void> InboxState::move_one(Side side, const Move& move) {
   const bool sends = side == Side::sender;
-  if (is_closed_ && (sends || size_ == 0)) return failure(Errc::mailbox_closed);
+  if (is_closed_ && (sends || visible_ == taken_)) return failure(Errc::mailbox_closed);
   move();
-  size_ = sends ? size_ + 1 : size_ - 1;
+  if (sends) {
+    visible_ = ++sent_;
+  } else {
+    ++taken_;
+    wake(Side::paused_work);
+  }
   wake(sends ? Side::receiver : Side::sender);
+  return {};
+}
+
+Result<void> InboxState::hold_back(PausedWork& paused, const Move& move, bool needs_room) {
+  if (is_closed_ || paused.has_closed(*this)) return failure(Errc::mailbox_closed);
+  if (!needs_room && sent_ - taken_ >= capacity_) return failure(std::errc::operation_would_block);
+  move();
+  using Call = PausedWork::Call;
+  paused.steps_.push_back(
+      {shared_from_this(), needs_room ? Call::send_blocking : Call::try_send, ++sent_});
   return {};
 }
 
 void InboxState::wake(Side side) noexcept {
   Wakers& line = wakers(side);
-  if (!must_wait(side) && !line.empty() && line.front()) std::exchange(line.front(), nullptr)();
+  if (side == Side::paused_work) {
+    // These jobs are not in a line, because each waits for a condition of its own.
+    for (std::function<void()>& waker : line)
+      if (waker) std::exchange(waker, nullptr)();
+  } else if (!must_wait(side) && !line.empty() && line.front()) {
+    std::exchange(line.front(), nullptr)();
+  }
 }
 
 Result<void> InboxState::try_send(const Move& move) {
+  PausedWork* const paused = ThreadRole::paused_work();
   const std::scoped_lock lock(mutex_);
+  if (paused != nullptr && !paused->empty()) return hold_back(*paused, move, false);
   if (must_wait(Side::sender)) return failure(std::errc::operation_would_block);
   return move_one(Side::sender, move);
 }
 
-bool InboxState::must_defer_send() {
-  const PausedWork* const paused = ThreadRole::paused_work();
-  if (paused == nullptr) return false;
-  const std::scoped_lock lock(mutex_);
-  return !is_closed_ && (!paused->empty() || must_wait(Side::sender) || !senders_.empty());
-}
-
-void InboxState::defer_send(std::shared_ptr<InboxState> inbox, Move move) {
-  ThreadRole::paused_work()->add(std::move(inbox), std::move(move));
-}
-
-// NOLINTNEXTLINE(bugprone-exception-escape): only the memory of a simulation can run out
-void InboxState::close_or_defer(const std::shared_ptr<InboxState>& inbox) noexcept {
-  PausedWork* const paused = ThreadRole::paused_work();
-  if (paused == nullptr || paused->empty()) return inbox->close();
-  paused->add(inbox, nullptr);
-}
-
 Result<void> InboxState::send_blocking(const Move& move) {
+  if (PausedWork* const paused = ThreadRole::paused_work()) {
+    const std::scoped_lock lock(mutex_);
+    const bool would_block = !paused->empty() || must_wait(Side::sender);
+    return would_block ? hold_back(*paused, move, true) : move_one(Side::sender, move);
+  }
   std::condition_variable woken;
   const Waiting waiting(*this, Side::sender);
   std::unique_lock lock(mutex_);
@@ -123,23 +135,54 @@ Task<Result<void>> InboxState::transfer(Workers& workers, Side side, const Move&
   co_return waited;
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only the memory of a simulation can run out
 void InboxState::close() noexcept {
-  const std::scoped_lock lock(mutex_);
-  is_closed_ = true;
-  wake(Side::sender);
-  wake(Side::receiver);
+  PausedWork* const paused = ThreadRole::paused_work();
+  if (paused == nullptr || paused->empty()) return close_now();
+  paused->steps_.push_back({shared_from_this(), PausedWork::Call::close});
+  paused->closed_.push_back(this);
 }
 
-void PausedWork::add(std::shared_ptr<InboxState> inbox, InboxState::Move move) {
-  steps_.push_back({std::move(inbox), std::move(move)});
+void InboxState::close_now() noexcept {
+  const std::scoped_lock lock(mutex_);
+  is_closed_ = true;
+  visible_ = sent_;
+  wake(Side::sender);
+  wake(Side::receiver);
+  wake(Side::paused_work);
+}
+
+Task<void> InboxState::release(Workers& workers, std::uint64_t number, bool needs_room) {
+  Result<void> waited = co_await yield();
+  const Waiting waiting(*this, Side::paused_work);
+  for (;;) {
+    std::shared_ptr<Changes> woken;
+    {
+      const std::scoped_lock lock(mutex_);
+      // Later values can be visible already, but they take no room from this one.
+      const bool has_room = std::min(visible_, number - 1) < taken_ + capacity_;
+      if (!needs_room || has_room || is_closed_ || !waited) {
+        visible_ = std::max(visible_, number);
+        wake(Side::receiver);
+        co_return;
+      }
+      woken = std::make_shared<Changes>();
+      waiting.set_waker(workers.waker_of(woken));
+    }
+    waited = co_await woken->wait();
+  }
+}
+
+bool PausedWork::has_closed(const InboxState& inbox) const noexcept {
+  return std::ranges::find(closed_, &inbox) != closed_.end();
 }
 
 Task<void> PausedWork::finish(Workers& workers) {
   for (const Step& step : steps_) {
-    if (step.move) {
-      co_await step.inbox->transfer(workers, InboxState::Side::sender, step.move);
+    if (step.call == Call::close) {
+      step.inbox->close_now();
     } else {
-      step.inbox->close();
+      co_await step.inbox->release(workers, step.number, step.call == Call::send_blocking);
     }
   }
 }

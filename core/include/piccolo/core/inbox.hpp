@@ -14,8 +14,8 @@
 // joined. Otherwise the thread can stay blocked.
 //
 // In a simulation, tasks and offloaded work can send, and the seed delays each wake-up. Offloaded
-// work cannot pause there, so its `send_blocking` returns at once. But its values still arrive only
-// when they fit, and `offload` does not finish before then.
+// work cannot pause there, so its `send_blocking` accepts a value at once, even if the inbox is
+// full. The value arrives in order, but `offload` does not finish until there has been room for it.
 
 #include <cstddef>
 #include <deque>
@@ -50,12 +50,7 @@ class Inbox {
     }
     // For a thread that runs no loop: blocks while it is full.
     Result<void> send_blocking(T value) const {
-      if (!state_->must_defer_send()) return state_->send_blocking(state_->pushing(value));
-      State::defer_send(state_, [state = state_.get(),
-                                 kept = std::make_shared<std::optional<T>>(std::move(value))] {
-        state->values.push_back(std::move(**kept));
-      });
-      return {};
+      return state_->send_blocking(state_->pushing(value));
     }
     // Fails with `operation_would_block` if it is full.
     Result<void> try_send(T value) const { return state_->try_send(state_->pushing(value)); }
@@ -73,7 +68,7 @@ class Inbox {
 
   Sender sender() const noexcept { return Sender(state_); }
   Task<Result<T>> receive(Env& env) { return pop(state_, env); }
-  void close() noexcept { State::close_or_defer(state_); }
+  void close() noexcept { state_->close(); }
 
  private:
   // The value is wrapped because a coroutine cannot take every aggregate: see task.hpp.

@@ -2,20 +2,24 @@
 
 // The part of an `Inbox` that does not depend on the type of its values.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <list>
 #include <memory>
 #include <mutex>
+#include <utility>
 
 #include "piccolo/core/env.hpp"
 
 namespace piccolo::detail {
 
-class InboxState {
+class PausedWork;
+
+class InboxState : public std::enable_shared_from_this<InboxState> {
  public:
-  enum class Side : std::uint8_t { sender, receiver };
+  enum class Side : std::uint8_t { sender, receiver, paused_work };
   // Moves one value into the queue or out of it. It is called with the lock held.
   using Move = std::function<void()>;
 
@@ -27,32 +31,36 @@ class InboxState {
   Result<void> try_send(const Move& move);
   Result<void> send_blocking(const Move& move);
   Task<Result<void>> transfer(Env& env, Side side, const Move& move);
-  Task<Result<void>> transfer(Workers& workers, Side side, const Move& move);
   void close() noexcept;
 
-  // Simulated work cannot pause. So from the first `send_blocking` that would block it, its sends
-  // and closes are only noted, and its worker performs them afterwards: see paused_work.hpp.
-  bool must_defer_send();
-  static void defer_send(std::shared_ptr<InboxState> inbox, Move move);
-  static void close_or_defer(const std::shared_ptr<InboxState>& inbox) noexcept;
-
  private:
+  friend class PausedWork;
   class Waiting;
   // Those who wait, oldest first. A waker that was called is empty.
   using Wakers = std::list<std::function<void()>>;
 
+  Task<Result<void>> transfer(Workers& workers, Side side, const Move& move);
+  void close_now() noexcept;
+  // For `PausedWork`: the value with this number becomes visible to receivers. If `needs_room`,
+  // that waits until a real thread could have sent it.
+  Task<void> release(Workers& workers, std::uint64_t number, bool needs_room);
+
   // These need the lock.
   bool must_wait(Side side) const noexcept;
   Result<void> move_one(Side side, const Move& move);
+  Result<void> hold_back(PausedWork& paused, const Move& move, bool needs_room);
   void wake(Side side) noexcept;
-  Wakers& wakers(Side side) noexcept { return side == Side::sender ? senders_ : receivers_; }
+  Wakers& wakers(Side side) noexcept { return wakers_.at(std::to_underlying(side)); }
 
   const std::size_t capacity_;
   std::mutex mutex_;
-  std::size_t size_ = 0;
+  // Values are numbered from 1, and `taken_ <= visible_ <= sent_`. Only simulated work sends values
+  // that are not visible at once: see paused_work.hpp.
+  std::uint64_t taken_ = 0;
+  std::uint64_t visible_ = 0;
+  std::uint64_t sent_ = 0;
   bool is_closed_ = false;
-  Wakers senders_;
-  Wakers receivers_;
+  std::array<Wakers, 3> wakers_;  // by `Side`
 };
 
 }  // namespace piccolo::detail
