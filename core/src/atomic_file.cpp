@@ -69,6 +69,10 @@ Task<Result<void>> AtomicFile::write(std::span<const std::byte> content) {
   co_return done;
 }
 
+Task<Result<void>> AtomicFile::write_copy(std::string text) {
+  co_return co_await write(detail::bytes_of_text(text));
+}
+
 Task<Result<void>> AtomicFile::replace(std::span<const std::byte> content) {
   const std::vector<std::byte> bytes = with_header(content);
   // A new file, because the disk may still be writing to the one of a `write` that was canceled.

@@ -3,7 +3,14 @@
 #include <algorithm>
 #include <string>
 
+#include "piccolo/core/detail/printable.hpp"
 #include "piccolo/core/error.hpp"
+
+auto fmt::formatter<piccolo::detail::PrintedError>::format(
+    const piccolo::detail::PrintedError& error, fmt::format_context& context) const
+    -> fmt::format_context::iterator {
+  return formatter<string_view>::format(piccolo::error_name(error.code), context);
+}
 
 auto fmt::formatter<piccolo::InWords<std::error_code>>::format(
     const piccolo::InWords<std::error_code>& words, fmt::format_context& context) const

@@ -54,12 +54,13 @@ Task<Result<Stream>> connect_by_name(Network& network, Clock* clock, std::string
   co_return failure(attempts.error);
 }
 
-}  // namespace
-
-Result<Listener> Network::listen_on_wildcard(std::int64_t port) {
+// Calls `bind` with the IPv6 wildcard, which includes IPv4, or with the IPv4 wildcard if the
+// machine has no IPv6.
+template <class Bind>
+auto on_wildcard(std::int64_t port, const Bind& bind) -> decltype(bind(Endpoint())) {
   if (port < 0 || port > UINT16_MAX) return failure(std::errc::invalid_argument);
-  const auto on = [this, port](Address::Family family) {
-    return listen(Endpoint(Address::any(family), static_cast<std::uint16_t>(port)));
+  const auto on = [&bind, port](Address::Family family) {
+    return bind(Endpoint(Address::any(family), static_cast<std::uint16_t>(port)));
   };
   auto both = on(Address::Family::v6);
   if (both || (both.error() != std::errc::address_family_not_supported &&
@@ -67,6 +68,16 @@ Result<Listener> Network::listen_on_wildcard(std::int64_t port) {
     return both;
   }
   return on(Address::Family::v4);
+}
+
+}  // namespace
+
+Result<Listener> Network::listen_on_wildcard(std::int64_t port) {
+  return on_wildcard(port, [this](const Endpoint& local) { return listen(local); });
+}
+
+Result<DatagramSocket> Network::bind_datagram_to_wildcard(std::int64_t port) {
+  return on_wildcard(port, [this](const Endpoint& local) { return bind_datagram(local); });
 }
 
 Task<Result<Stream>> Network::connect(std::string_view host, int port) {

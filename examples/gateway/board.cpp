@@ -25,7 +25,7 @@ Task<Result<void>> Board::save() {
   for (const auto& [topic, value] : values_) feed[value.change] = value;
   const std::uint64_t last_in_file = last_change_;
   const std::string bytes = rpc::Codec<Feed>::encode(feed);
-  const Result<void> written = co_await file_.write(std::as_bytes(std::span(bytes)));
+  const Result<void> written = co_await file_.write(bytes);
   if (!written) co_return written;
   saved_ = std::move(feed);
   last_saved_ = bug_ == Bug::confirms_too_much ? last_change_ : last_in_file;

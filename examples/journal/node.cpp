@@ -5,7 +5,7 @@
 
 #include "journal.hpp"
 #include "piccolo/config.hpp"
-#include "piccolo/net_real/real_world.hpp"
+#include "piccolo/real_world.hpp"
 #include "piccolo/rpc.hpp"
 
 using namespace piccolo;

@@ -2,7 +2,7 @@
 
 #include <iostream>
 
-#include "piccolo/net_real/real_world.hpp"
+#include "piccolo/real_world.hpp"
 #include "service.hpp"
 
 int main(int argc, char** argv) {

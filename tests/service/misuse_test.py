@@ -36,7 +36,6 @@ CURES = {
     "co_await with_grace(env.clock, Duration(), &task);": "with_grace needs a Task or an operation",
     "auto coroutine = []() -> Task<Result<int>> { co_return std::error_code(); };": "`co_return failure(error)`",
     "co_await race(task(), env.clock.sleep_for(Duration()));": "`race(env.executor, a, b)`",
-    "if (!task()) co_return;": "put `co_await` before the call",
     'env.probes.publish("term");': "pairs of a name and a value",
 }
 
@@ -57,6 +56,13 @@ class Misuse(unittest.TestCase):
         self.assertEqual(len(errors), len(CURES), errors)
         for cure in CURES.values():
             self.assertTrue(any(cure in each for each in errors), cure)
+
+    def test_a_missing_co_await(self):
+        source = """#include <piccolo/core/task.hpp>
+            piccolo::Task<int> task();
+            bool tested() { return !task(); }
+            int used() { return *task(); }"""
+        self.assertEqual(run_compiler(source, "-fsyntax-only").stderr.count("put `co_await` before the call"), 2)
 
     def test_asio_before_the_bridge(self):
         errors = errors_of("#include <boost/asio/detail/config.hpp>\n#include <piccolo/asio/detail/boost.hpp>\n")

@@ -23,7 +23,17 @@ class Recorder final : public Logger {
   void write(LogLevel level, std::string_view text) override { lines.emplace_back(level, text); }
 };
 
+enum class Plain : char { first = 'A', second };
+enum class Named : std::uint8_t { only };
+
 }  // namespace
+
+template <>
+struct fmt::formatter<Named> : fmt::formatter<fmt::string_view> {
+  static auto format(Named /*value*/, fmt::format_context& context) {
+    return fmt::format_to(context.out(), "the only one");
+  }
+};
 
 TEST_CASE("logger: each call writes one formatted line with its level") {
   Recorder log(LogLevel::trace);
@@ -62,6 +72,15 @@ TEST_CASE("logger: in_words formats errors and durations only if the line is wri
   CHECK(log.lines ==
         std::vector<std::pair<LogLevel, std::string>>{
             {LogLevel::warn, "connection_refused and [end_of_stream]; again in 1.5s"}});
+}
+
+TEST_CASE("logger: errors and enums need no formatter, but a program's own formatter is used") {
+  Recorder log(LogLevel::warn);
+  const Result<int> result = failure(std::errc::timed_out);
+  log.warn("{} {} {:>12}", result.error(), Errc::end_of_stream, std::errc::broken_pipe);
+  log.warn("{} {:03} {}", Plain::second, Plain::first, Named::only);
+  CHECK(log.lines.at(0).second == "timed_out end_of_stream  broken_pipe");
+  CHECK(log.lines.at(1).second == "66 065 the only one");
 }
 
 TEST_CASE("logger: enabled returns whether a level is logged") {

@@ -14,6 +14,21 @@ Clock& some_clock();
 Task<int> number();
 Task<void> nothing();
 
+template <class T>
+constexpr bool can_dereference = requires(T value) { *value; };
+template <class T>
+constexpr bool can_negate = requires(T value) { !value; };
+static_assert(!can_dereference<Task<Result<int>>> && !can_negate<Task<Result<int>>>);
+static_assert(!std::constructible_from<bool, Task<void>>);
+
+namespace own_operators {
+template <class T>
+Own operator*(const Task<T>&);
+template <class T>
+Own operator!(const Task<T>&);
+static_assert(std::same_as<decltype(*number()), Own> && std::same_as<decltype(!number()), Own>);
+}  // namespace own_operators
+
 namespace many_tasks {
 template <class... T>
 Own race(Executor&, Task<T>...);

@@ -13,8 +13,10 @@
 #include <cstddef>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "piccolo/core/detail/text.hpp"
 #include "piccolo/core/result.hpp"
 #include "piccolo/core/storage.hpp"
 #include "piccolo/core/task.hpp"
@@ -31,6 +33,11 @@ class AtomicFile {
   // Completes when the new content is durable. `content` must stay valid until then. Fails with
   // `concurrent_write` if another `write` is pending, and with the errors of `Storage`.
   Task<Result<void>> write(std::span<const std::byte> content);
+  // The same for a string or a string view. It is copied at once, so it may be a temporary.
+  template <detail::OnlyText Text>
+  Task<Result<void>> write(const Text& text) {
+    return write_copy(std::string(std::string_view(text)));
+  }
 
   // Gives the content, and makes sure that it is durable. Fails with `no_such_file_or_directory`
   // before the first `write`, with `damaged_data`, with `unknown_version` if another version of
@@ -38,6 +45,7 @@ class AtomicFile {
   Task<Result<std::vector<std::byte>>> read();
 
  private:
+  Task<Result<void>> write_copy(std::string text);
   Task<Result<void>> replace(std::span<const std::byte> content);
 
   Storage& storage_;

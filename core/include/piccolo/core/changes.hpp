@@ -35,6 +35,7 @@ class Changes {
   [[nodiscard]] Wait wait() noexcept { return Wait{this}; }
   // Wakes all tasks that wait now. They do not run before the caller waits.
   void notify() noexcept;
+  void notify_all() noexcept { notify(); }
   // Wakes only the one that has waited longest.
   void notify_one() noexcept;
 

@@ -61,6 +61,11 @@ class Network {
   Result<DatagramSocket> bind_datagram(const Endpoint& local) {
     return bind_datagram(local, DatagramOptions());
   }
+  // Binds to all addresses, like `listen(port)`.
+  template <std::integral Port>
+  Result<DatagramSocket> bind_datagram(Port port) {
+    return bind_datagram_to_wildcard(static_cast<std::int64_t>(port));
+  }
 
   // `Result<Stream>`. Fails with `connection_refused` (the host rejected the connection),
   // `timed_out` (no answer; the kernel waits for about two minutes, so use `with_timeout`),
@@ -71,10 +76,16 @@ class Network {
   // `resolve` and `connect`; a port outside 1 to 65535 is `invalid_argument`. Copies `host` at
   // once.
   Task<Result<Stream>> connect(std::string_view host, int port);
+  // The same for a `HostPort`. It is a template so that a braced list still means an `Endpoint`.
+  template <std::same_as<HostPort> Peer>
+  Task<Result<Stream>> connect(const Peer& peer) {
+    return connect(peer.host, peer.port);
+  }
 
   // `Result<std::vector<Endpoint>>`: the addresses of a name, or the address that `host` contains.
   // Best first, never empty. Fails with `host_not_found`, `resolve_again`.
   [[nodiscard]] Resolve resolve(std::string host, std::uint16_t port);
+  [[nodiscard]] Resolve resolve(const HostPort& peer);
   // The same, but only the addresses of one family. `resolve` leaves a family out both if the name
   // has no such address and if only that query has failed. This call tells the two apart: it fails
   // with `host_not_found` in the first case, and with `resolve_again` in the second.
@@ -99,6 +110,7 @@ class Network {
 
  private:
   Result<Listener> listen_on_wildcard(std::int64_t port);
+  Result<DatagramSocket> bind_datagram_to_wildcard(std::int64_t port);
 
   Clock* attempt_clock_ = nullptr;
 };
@@ -128,6 +140,7 @@ class ResolveOperation final : public BasicOperation<ResolveOperation, std::vect
   const std::string& host() const noexcept { return host_; }
   std::uint16_t port() const noexcept { return port_; }
   std::optional<Address::Family> family() const noexcept { return family_; }  // empty for both
+  bool is_repeat() const noexcept { return is_repeat_; }
 
   void start() { network_.start_resolve(*this); }
   void forget() noexcept { network_.forget_resolve(*this); }
@@ -139,6 +152,7 @@ class ResolveOperation final : public BasicOperation<ResolveOperation, std::vect
   std::string host_;
   std::uint16_t port_;
   std::optional<Address::Family> family_;
+  bool is_repeat_;
 };
 
 // The awaitable that `connect` returns.
@@ -158,6 +172,9 @@ struct Network::Resolve {
   std::string host;
   std::uint16_t port;
   std::optional<Address::Family> family;
+  // True if the same lookup is under way, but takes too long. The name server is then asked again,
+  // whereas requests for one name normally share a lookup in production.
+  bool is_repeat = false;
 };
 
 inline ConnectOperation::ConnectOperation(const Network::Connect& description) noexcept
@@ -167,7 +184,8 @@ inline ResolveOperation::ResolveOperation(Network::Resolve description) noexcept
     : network_(*description.network),
       host_(std::move(description.host)),
       port_(description.port),
-      family_(description.family) {}
+      family_(description.family),
+      is_repeat_(description.is_repeat) {}
 
 inline Network::Connect Network::connect(const Endpoint& remote) noexcept {
   return Connect{this, remote};
@@ -175,6 +193,10 @@ inline Network::Connect Network::connect(const Endpoint& remote) noexcept {
 
 inline Network::Resolve Network::resolve(std::string host, std::uint16_t port) {
   return Resolve(*this, std::move(host), port);
+}
+
+inline Network::Resolve Network::resolve(const HostPort& peer) {
+  return resolve(peer.host, peer.port);
 }
 
 inline Network::Resolve Network::resolve_family(std::string host, std::uint16_t port,

@@ -18,6 +18,8 @@
 #include <string_view>
 #include <utility>
 
+#include "piccolo/core/detail/printable.hpp"
+
 namespace piccolo {
 namespace detail {
 using StateField = std::pair<std::string_view, std::string>;  // a name and its value
@@ -55,10 +57,10 @@ class Probes {
     if (backend_ != nullptr) backend_->reached(name);
   }
 
-  // Publishes the node's state in a simulation, as pairs of a name and a value that fmt can format:
-  // `publish("role", "leader", "term", term)`. Other names keep their values. The log and the
-  // report page show each change, and checks read the state with `World::state_of`. In production,
-  // the values are not even formatted.
+  // Publishes the node's state in a simulation, as pairs of a name and a value that the log
+  // accepts: `publish("role", "leader", "term", term)`. Other names keep their values. The log and
+  // the report page show each change, and checks read the state with `World::state_of`. In
+  // production, the values are not even formatted.
   template <class... NamesAndValues>
   void publish(const NamesAndValues&... arguments) const {
     static_assert(sizeof...(arguments) > 0 && sizeof...(arguments) % 2 == 0,
@@ -77,7 +79,8 @@ class Probes {
   static void format_fields(std::span<detail::StateField> /*rest*/) {}
   static void format_fields(std::span<detail::StateField> to, std::string_view name,
                             const auto& value, const auto&... rest) {
-    to.front() = {name, fmt::vformat("{}", fmt::make_format_args(value))};
+    const auto& printable = detail::Printable<decltype(value)>::of(value);
+    to.front() = {name, fmt::vformat("{}", fmt::make_format_args(printable))};
     format_fields(to.subspan(1), rest...);
   }
 

@@ -127,7 +127,7 @@ struct TaskPromise : TaskPromiseBase {
   explicit TaskPromise(std::source_location where = std::source_location::current()) noexcept
       : TaskPromiseBase(where) {}
   Task<T> get_return_object() noexcept;
-  template <class U>
+  template <class U = T>
     requires std::is_convertible_v<U&&, T>
   void return_value(U&& result) {
     value.emplace(std::forward<U>(result));
@@ -174,17 +174,10 @@ class [[nodiscard("a task that is not awaited never runs")]] Task {
   }
   ~Task() { destroy(); }
 
-  // These only explain a missing `co_await`.
-  template <bool IsAwaited = false>
-  explicit operator bool() const noexcept {
-    static_assert(IsAwaited, "this is a task, not its result: put `co_await` before the call");
-    return false;
-  }
-  template <bool IsAwaited = false>
-  std::add_lvalue_reference_t<T> operator*() const noexcept {
-    static_assert(IsAwaited, "this is a task, not its result: put `co_await` before the call");
-    std::unreachable();
-  }
+  // The compiler quotes these lines when a `co_await` is missing. They are deleted, so that generic
+  // code does not take a task for a result, and `volatile`, so that a program's own operators win.
+  explicit operator bool() const volatile = delete;  // put `co_await` before the call
+  void operator*() const volatile = delete;          // put `co_await` before the call
 
   // Releases the frame; the caller must destroy it. For fibers and awaiters.
   std::coroutine_handle<promise_type> release() noexcept { return std::exchange(frame_, nullptr); }
