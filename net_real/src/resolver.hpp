@@ -2,8 +2,9 @@
 
 // Resolves host names. The lookup of the C library blocks and cannot be interrupted, so each name
 // has its own thread: a name server that does not answer delays no other name. Requests for a name
-// whose lookup is already running share its result. The threads are detached, so a world can end
-// without waiting for a name server.
+// whose lookup is already running share its result, unless they ask for a repeat; then the first
+// answer counts for all. The threads are detached, so a world can end without waiting for a name
+// server.
 
 #include <memory>
 #include <optional>
@@ -31,9 +32,11 @@ class Resolver {
 
  private:
   struct Request;
+  struct Lookup;
   struct Shared;
   using Question = std::pair<std::string, std::optional<Address::Family>>;
-  static void work(Shared& shared, const Question& question) noexcept;
+  static void work(Shared& shared, const Question& question, Lookup& lookup,
+                   bool is_first) noexcept;
 
   std::shared_ptr<Shared> shared_;
 };

@@ -8,6 +8,7 @@ piccolo_test(test_real
     last_word_test.cpp
     listener_test.cpp
     memory_test.cpp
+    name_formats_test.cpp
     network_test.cpp
     own_asio_test.cpp
     resolver_test.cpp

@@ -3,6 +3,7 @@
 // name server.
 
 #include <array>
+#include <fstream>
 
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
@@ -11,7 +12,16 @@
 
 namespace piccolo::service_test::dns {
 
-enum class Trouble : std::uint8_t { none, late, failing, no_ipv4, no_ipv6 };
+enum class Trouble : std::uint8_t {
+  none,
+  late,
+  failing,
+  no_ipv4,
+  no_ipv6,
+  refusing,
+  search_domain_fails,
+  first_query_lost,
+};
 constexpr Duration lateness = 600ms;
 
 // Gives the name `pods.test` the first so many of two hosts.
@@ -97,6 +107,37 @@ TEST_CASE("sim: a group follows late, failed, partial, changed and empty answers
   CHECK((world.run_until(TimePoint(10min)) && !world.running(node)));
 }
 
+// Returns the time that a peer set needs to join its peer while the name server has this trouble.
+Duration time_to_join(NameTrouble trouble, Duration lasts) {
+  World world(1, WorldOptions());
+  world.start(world.add_process(world.add_host("n1"), "n1", &only_listen));
+  world.inject(trouble).heal_at(TimePoint(lasts));
+  Duration taken = Duration::max();
+  const auto join = [](Env& env, Duration& time) -> Task<void> {
+    PeerOptions options;
+    options.discovery.hosts = {{"n1", 7000}};
+    options.timing.connect_timeout = 1s;
+    PeerSet peers(env, options);
+    Scope scope(env.executor);
+    const TimePoint begin = env.clock.now();
+    scope.spawn(peers.run(&hold));
+    co_await until_connected(peers, 1);
+    time = env.clock.now() - begin;
+    co_await cancel_and_join(scope);
+  };
+  world.start(
+      world.add_process(world.add_host("n2"), "n2", [&](Env& env) { return join(env, taken); }));
+  CHECK(world.run_until(TimePoint(1min)));
+  return taken;
+}
+
+TEST_CASE("sim: a lookup is repeated after `connect_timeout`, and the first answer counts") {
+  using What = NameTrouble::What;
+  CHECK(time_to_join({.host = 0, .what = What::unanswered}, 100ms) / 500ms == 2);
+  CHECK(time_to_join({.host = 0, .what = What::unanswered}, 2500ms) / 500ms == 6);
+  CHECK(time_to_join({.host = 0, .what = What::late, .late = 2500ms}, 1min) / 500ms == 5);
+}
+
 // A name server (RFC 1035) that gives every name the same addresses.
 struct NameServer {
   std::string answer_to(std::string_view query) const {
@@ -104,9 +145,14 @@ struct NameServer {
     const std::string_view question =
         query.substr(header_bytes, query.find('\0', header_bytes) + 5 - header_bytes);
     const bool is_ipv4 = question[question.size() - 3] == 1;
-    const bool fails =
-        trouble == Trouble::failing || trouble == (is_ipv4 ? Trouble::no_ipv4 : Trouble::no_ipv6);
-    const char code = fails ? '\2' : hosts == 0 ? '\3' : '\0';  // SERVFAIL, NXDOMAIN or success
+    const bool fails = trouble == Trouble::failing || trouble == Trouble::refusing ||
+                       trouble == (is_ipv4 ? Trouble::no_ipv4 : Trouble::no_ipv6) ||
+                       (trouble == Trouble::search_domain_fails && question.contains("example"));
+    constexpr char server_failure = 2;
+    constexpr char no_such_name = 3;
+    constexpr char refused = 5;
+    const char failure_code = trouble == Trouble::refusing ? refused : server_failure;
+    const char code = fails ? failure_code : hosts == 0 ? no_such_name : '\0';
     const auto records = static_cast<char>(fails || (!is_ipv4 && !has_ipv6) ? 0 : hosts);
     std::string answer(query.substr(0, 2));
     answer += {'\x85', static_cast<char>(0x80 | code), 0, 1, 0, records, 0, 0, 0, 0};
@@ -122,10 +168,13 @@ struct NameServer {
   }
 
   Task<void> run(Env& env, DatagramSocket socket) const {
+    std::optional<Endpoint> first_client;
     std::array<char, 512> buffer{};
     for (;;) {
       const auto got = co_await socket.receive_from(std::as_writable_bytes(std::span(buffer)));
       if (!got) co_return;
+      if (!first_client) first_client = got->from;
+      if (trouble == Trouble::first_query_lost && got->from == first_client) continue;
       const std::string answer = answer_to({buffer.data(), got->bytes});
       if (trouble == Trouble::late) co_await env.clock.sleep_for(lateness);
       co_await socket.send_to(std::as_bytes(std::span(answer)), got->from);
@@ -197,6 +246,81 @@ Task<void> mix_families(Env& env) {
 TEST_CASE("glibc: a name with one family only holds up a peer if a query has failed", "[.glibc]") {
   RealWorld world({.handle_signals = false});
   world.start(0, &mix_families);
+  world.run();
+}
+
+// dns_test.py gives the resolver a timeout of 30 s, and the test's deadline is shorter than that.
+Task<void> lose_first_query(Env& env) {
+  NameServer server{1, Trouble::first_query_lost};
+  const Listener members = env.network.listen(Endpoint(Address(), 7000)).value();
+  Scope scope(env.executor);
+  scope.spawn(server.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
+  PeerOptions options;
+  options.discovery.hosts = {{"lost.test", 7000}};
+  options.timing.connect_timeout = 200ms;
+  PeerSet peers(env, options);
+  scope.spawn(peers.run(&hold));
+  const Result<void> joined = co_await with_timeout(env.clock, 25s, until_connected(peers, 1));
+  CHECK(outcome(joined) == "ok");
+  co_await cancel_and_join(scope);
+}
+
+TEST_CASE("glibc: a lookup whose query was lost is repeated", "[.glibc]") {
+  RealWorld world({.handle_signals = false});
+  world.start(0, &lose_first_query);
+  world.run();
+}
+
+Task<std::string> outcome_of_lookup(Env& env, std::string name) {
+  const auto found = co_await env.network.resolve(std::move(name), 7000);
+  co_return outcome(found);
+}
+
+// dns_test.py mounts the nsswitch.conf of the working directory in /etc. glibc reads that file
+// again when it has changed, and skips a module that is not installed.
+Task<void> tell_outages_from_denials(Env& env) {
+  NameServer server;
+  Scope scope(env.executor);
+  scope.spawn(server.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
+  struct Case {
+    NameServer server;
+    const char* name;
+    const char* expected;
+  };
+  const std::array cases{
+      Case{{1}, "pods.test", "ok"},
+      Case{{0}, "pods.test", "host_not_found"},
+      Case{{0}, "pods", "host_not_found"},
+      Case{{1, Trouble::failing}, "pods.test", "resolve_again"},
+      Case{{1, Trouble::refusing}, "pods", "resolve_again"},
+      Case{{1, Trouble::no_ipv4, false}, "pods.test", "resolve_again"},
+      Case{{0, Trouble::search_domain_fails}, "pods.test", "resolve_again"},
+      Case{{0, Trouble::search_domain_fails}, "pods.test.", "host_not_found"},
+      Case{{1, Trouble::failing}, "no name", "host_not_found"},
+      Case{{1, Trouble::failing}, "listed.test", "ok"},
+      Case{{0}, "listed.test", "ok"},
+  };
+  for (const char* const modules : {"files dns myhostname", "dns files", "files dns files",
+                                    "files mdns4_minimal [NOTFOUND=return] dns", "files dns"}) {
+    std::ofstream("nsswitch.conf") << "hosts: " << modules << '\n';
+    for (const Case& each : cases) {
+      server = each.server;
+      const std::string found = co_await outcome_of_lookup(env, each.name);
+      INFO(modules << ", case " << &each - cases.data());
+      CHECK(found == each.expected);
+    }
+  }
+  std::ofstream("nsswitch.conf") << "# hosts: dns\nhosts: files\n";
+  server = {1, Trouble::failing};
+  const std::string without_dns = co_await outcome_of_lookup(env, "pods.test");
+  CHECK(without_dns == "host_not_found");
+  std::ofstream("nsswitch.conf") << "hosts: files dns\n";
+  co_await cancel_and_join(scope);
+}
+
+TEST_CASE("glibc: only a name server's denial is `host_not_found`", "[.glibc]") {
+  RealWorld world({.handle_signals = false});
+  world.start(0, &tell_outages_from_denials);
   world.run();
 }
 

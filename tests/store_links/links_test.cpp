@@ -175,6 +175,22 @@ TEST_CASE("links: a connection outlasts DNS answers that lack its address family
         Changes{"n2:7000 up", "n2:7000 down", "n2:7000 up"});
 }
 
+TEST_CASE("links: a member is reached although lookups take longer than `connect_timeout`") {
+  Server n1(11);
+  Server n2(12);
+  n1.hosts = {{"n2", members_port}};
+  World world(1, WorldOptions());
+  for (Server* const server : {&n1, &n2}) {
+    const char* const name = server == &n1 ? "n1" : "n2";
+    world.start(world.add_process(world.add_host(name), name,
+                                  [server](Env& env) { return serve(env, server); }));
+  }
+  world.inject(NameTrouble{.host = 1, .what = NameTrouble::What::late, .late = seconds(3)})
+      .detach();
+  CHECK(world.run_until(TimePoint(seconds(5))));
+  CHECK(n1.changes == std::vector<std::string>{"n2:7000 up"});
+}
+
 TEST_CASE("links: a server tells others what has changed") {
   Server n1(11);
   Server n2(12);

@@ -4,14 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "piccolo/core/with_timeout.hpp"
-
 namespace piccolo::detail {
 namespace {
-
-// With its defaults, glibc gives up after at most 30 s for each search domain. This limit is only
-// for a resolver that never answers.
-constexpr Duration lookup_time_max = std::chrono::minutes(5);
 
 // A name is gone after this many answers and lookup intervals, and no sooner than this time.
 constexpr std::int64_t absent_intervals = 3;
@@ -21,27 +15,6 @@ constexpr std::int64_t partial_intervals = 30;
 constexpr Duration partial_time_min = std::chrono::minutes(1);
 
 }  // namespace
-
-Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing) {
-  return with_timeout(env.clock, std::max(timing.connect_timeout, lookup_time_max),
-                      env.network.resolve(name.host, name.port));
-}
-
-Task<std::optional<std::vector<Endpoint>>> look_up_family(Env& env, HostPort name,
-                                                          const TimingConfig& timing,
-                                                          Address::Family family) {
-  Answer found = co_await with_timeout(env.clock, std::max(timing.connect_timeout, lookup_time_max),
-                                       env.network.resolve_family(name.host, name.port, family));
-  // The name server may be denying the whole name for a moment, which says nothing about a family.
-  if (!found && found.error() == Errc::host_not_found) {
-    found = co_await look_up(env, name, timing);
-  }
-  if (!found) co_return std::nullopt;
-  std::erase_if(*found, [family](const Endpoint& each) {
-    return each.address.canonical().family() != family;
-  });
-  co_return *std::move(found);
-}
 
 bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept {
   return std::ranges::any_of(addresses, [family](const Endpoint& each) {

@@ -74,8 +74,7 @@ void Links::Impl::heard(const Hello& hello) {
 Task<std::string> Links::Impl::try_member(Member& member) {
   const HostPort& address = member.status.address;
   const Duration timeout = options_.timing.connect_timeout;
-  const auto targets =
-      co_await with_timeout(env_.clock, timeout, env_.network.resolve(address.host, address.port));
+  const auto targets = co_await piccolo::detail::look_up(env_, address, options_.timing);
   if (!targets) co_return error_name(targets.error());
   std::string problem;
   for (const Endpoint& target : *targets) {
@@ -151,8 +150,7 @@ Task<Result<void>> Links::Impl::watch_name(const HostPort& address, Endpoint rem
   for (;;) {
     const auto slept = co_await env_.clock.sleep_for(options_.timing.idle_timeout);
     if (!slept) co_return slept;
-    const auto targets = co_await with_timeout(env_.clock, options_.timing.connect_timeout,
-                                               env_.network.resolve(address.host, address.port));
+    const auto targets = co_await piccolo::detail::look_up(env_, address, options_.timing);
     const auto is_remote = [remote](const Endpoint& each) { return each.canonical() == remote; };
     const NameWatch::Verdict verdict =
         watch.judge(targets, remote.address.family(), true, env_.clock.now());

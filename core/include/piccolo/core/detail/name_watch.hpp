@@ -10,20 +10,9 @@
 #include <optional>
 #include <vector>
 
-#include "piccolo/core/discovery_config.hpp"
-#include "piccolo/core/env.hpp"
+#include "piccolo/core/detail/look_up.hpp"
 
 namespace piccolo::detail {
-
-using Answer = Result<std::vector<Endpoint>>;
-
-// A late answer counts like any other, so this lets the resolver try all its name servers.
-Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing);
-// The name's addresses of a family that an answer has lacked. The list is empty if the name really
-// has none, and there is no list if the name server cannot tell.
-Task<std::optional<std::vector<Endpoint>>> look_up_family(Env& env, HostPort name,
-                                                          const TimingConfig& timing,
-                                                          Address::Family family);
 
 bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept;
 

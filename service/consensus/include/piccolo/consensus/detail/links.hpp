@@ -52,7 +52,7 @@ struct LinkOptions {
   LinkOptions();  // with short waits, because a cluster waits for its members
 
   // `retry`, `retry_max`, `retry_jitter_percent`: the waits between two attempts to connect.
-  // `connect_timeout`: for resolving a name, for connecting and for the first `Hello`.
+  // `connect_timeout`: for connecting and for the first `Hello`, and until a lookup is repeated.
   // `idle_timeout`: a connection without any data for this time is closed. Members send something
   // at least four times in this time.
   // `reply_timeout`: how long `Links::forward` waits for the answer.
