@@ -18,7 +18,7 @@ Task<Result<void>> Records::open() {
 
 std::uint64_t Records::add(const Record& record) {
   const std::string bytes = rpc::Codec<Record>::encode(record);
-  const std::uint64_t number = log_.add(bytes);
+  const std::uint64_t number = log_.add(std::as_bytes(std::span(bytes)));
   ids_.push_back(record.id);
   numbers_[record.id] = number;
   return number;

@@ -133,6 +133,33 @@ Task<void> open_late_feeds(Env& env) {
   co_await pair.finish();
 }
 
+// A download with a short last block and a trailer.
+Task<void> late_download(Env& env, const SlowFeed& request, rpc::ServerStream<SlowFeed>& stream) {
+  co_await late_feed(env, request, stream);
+  for (int each = 0; each < 2; ++each) co_await stream.send(std::string("end"));
+}
+
+Task<void> open_late_downloads(Env& env) {
+  StreamPair pair(env, small_server);
+  pair.server.on_stream<SlowFeed>(std::bind_front(&late_download, std::ref(env)));
+  const SlowFeed request{{4, block_bytes}};
+  std::deque<rpc::ClientStream<SlowFeed>> streams;
+  streams.emplace_back(pair.peer, request);
+  for (int each = 0; each < 6; ++each) {
+    const auto message = co_await streams.front().receive();
+    CHECK(message.has_value());
+  }
+  while (streams.size() < 40) streams.emplace_back(pair.peer, request);
+  co_await env.clock.sleep_for(5s);
+  CHECK(pair.server.memory_bytes() <= small_server.memory_bytes_max);
+  streams.clear();
+  co_await pair.finish();
+}
+
+TEST_CASE("sim: the small end of a download does not refute the guess") {
+  conformance::run(conformance::Backend::sim, open_late_downloads);
+}
+
 TEST_CASE("sim: a confirmed guess limits unread streams whose handlers begin late") {
   conformance::run(conformance::Backend::sim, open_late_feeds);
 }
@@ -173,7 +200,12 @@ Task<void> upload_batches(Env& env) {
   CHECK(pair.server.memory_bytes() >= 3 * batch_rows * sizeof(Batch::value_type));
   CHECK(pair.server.memory_bytes() <= small_server.memory_bytes_max);
 
-  // Neither a small message nor another client has to wait.
+  // A new stream, a small message and another client do not have to wait.
+  {
+    const rpc::ClientStream watch(pair.peer, Feed{0, 0, Feed::Then::block});
+    co_await env.clock.sleep_for(100ms);
+    CHECK(pair.blocked == 4);
+  }
   co_await chat.send("small");
   const Result<std::string> echoed = co_await with_timeout(env.clock, 1s, chat.receive());
   CHECK(echoed == "small");

@@ -5,26 +5,21 @@
 
 namespace piccolo::rpc::detail {
 
-// A small message never waits, because the window of its stream holds as much anyway.
-std::size_t DecodedMessages::Claim::large_bytes() const noexcept {
-  return bytes_ > small_message_bytes ? bytes_ : 0;
-}
-
 bool DecodedMessages::Claim::has_room() const noexcept {
-  return large_bytes() == 0 || all_.used_ < (account_.decoded == 0 ? all_.limit_ : all_.limit_ / 2);
+  return bytes_ == 0 || all_.used_ < (account_.decoded == 0 ? all_.limit_ : all_.limit_ / 2);
 }
 
 void DecodedMessages::Claim::grant() noexcept {
   state_ = State::granted;
-  charge_.add(bytes_);
-  account_.decoded += large_bytes();
-  all_.used_ += large_bytes();
+  account_.decoded += bytes_;
+  all_.used_ += bytes_;
 }
 
 bool DecodedMessages::Claim::try_deliver(std::size_t bytes) {
   PICCOLO_ASSERT(state_ == State::none || state_ == State::granted, "a claim is for one message");
   if (state_ == State::none) {
-    bytes_ = bytes;
+    // A small message never waits, because the window of its stream holds as much anyway.
+    bytes_ = bytes > small_message_bytes ? bytes : 0;
     if (!has_room()) {
       place_ = all_.queue_.insert(all_.queue_.end(), this);
       state_ = State::waiting;
@@ -41,8 +36,7 @@ void DecodedMessages::Claim::release() noexcept {
   const State before = std::exchange(state_, State::none);
   if (before == State::none) return;
   if (before == State::waiting) return all_.leave_queue(*this);
-  charge_.remove(bytes_);
-  if (large_bytes() == 0) return;
+  if (bytes_ == 0) return;
   account_.decoded -= bytes_;
   all_.used_ -= bytes_;
   for (auto each = all_.queue_.begin(); each != all_.queue_.end() && all_.used_ < all_.limit_;) {

@@ -1,7 +1,9 @@
 #pragma once
 
 // Limits the memory of the messages that the handlers of a server's streams have received. A
-// message counts until its handler calls `receive` again, or ends.
+// message counts with the items of its containers, which can be far larger than their encoding,
+// until its handler calls `receive` again, or ends. The handler may have dropped it long before, so
+// this memory never keeps a new stream from starting.
 //
 // The size of a message is only known once it has been decoded. If it does not fit then, the
 // decoded message is dropped, and its bytes wait in the stream until there is room.
@@ -33,9 +35,8 @@ class DecodedMessages final : private Timer {
   class Claim {
    public:
     // `readable` is notified when a message that has waited may be delivered.
-    Claim(DecodedMessages& all, StreamAccount& account, StreamCharge& charge,
-          Changes& readable) noexcept
-        : all_(all), account_(account), charge_(charge), readable_(readable) {}
+    Claim(DecodedMessages& all, StreamAccount& account, Changes& readable) noexcept
+        : all_(all), account_(account), readable_(readable) {}
     ~Claim() { release(); }
     Claim(const Claim&) = delete;
     Claim& operator=(const Claim&) = delete;
@@ -50,15 +51,13 @@ class DecodedMessages final : private Timer {
     friend class DecodedMessages;
     bool has_room() const noexcept;
     void grant() noexcept;
-    std::size_t large_bytes() const noexcept;
 
     DecodedMessages& all_;
     StreamAccount& account_;
-    StreamCharge& charge_;
     Changes& readable_;
     // `bytes_` are counted in the states `granted` and `delivered`.
     enum class State : std::uint8_t { none, waiting, granted, delivered } state_ = State::none;
-    std::size_t bytes_ = 0;
+    std::size_t bytes_ = 0;              // 0 for a small message
     std::list<Claim*>::iterator place_;  // while it waits
   };
 
@@ -68,6 +67,8 @@ class DecodedMessages final : private Timer {
   ~DecodedMessages() = default;  // the last claim has disarmed the timer
   DecodedMessages(const DecodedMessages&) = delete;
   DecodedMessages& operator=(const DecodedMessages&) = delete;
+
+  std::size_t bytes() const noexcept { return used_; }
 
  private:
   void leave_queue(Claim& claim) noexcept;

@@ -31,7 +31,7 @@ ServedChannel::ServedChannel(Served& served, Connection& connection, StreamAccou
       served_(served),
       name_(named.first),
       method_(named.second),
-      received_(served.decoded_messages, account, charge_, readable) {
+      received_(served.decoded_messages, account, readable) {
   body = frame.body;
   caller = &from;
   limits = &options;
@@ -65,7 +65,8 @@ bool ServedChannel::try_pop(std::size_t decoded_bytes) {
   return received_.try_deliver(decoded_bytes) && Channel::try_pop(decoded_bytes);
 }
 
-// A small first message says nothing about the others, because it is often a header.
+// A small message says nothing about the others if it comes first or after a large one, because it
+// is then often a header or the rest of a download.
 Task<Result<void>> ServedChannel::send(std::string message) {
   const bool is_first = !largest_sent_;
   largest_sent_ = std::max(largest_sent_.value_or(0), message.size());
@@ -73,7 +74,7 @@ Task<Result<void>> ServedChannel::send(std::string message) {
     unsigned& score = method_.large_reply_score;
     score = std::min(score + large_message_points, message_score_max);
     method_.reply_estimate = *largest_sent_;
-  } else if (!is_first) {
+  } else if (!is_first && *largest_sent_ <= small_message_bytes) {
     doubt_guess();
   }
   return Channel::send(std::move(message));

@@ -116,8 +116,8 @@ std::size_t Server::open_requests() const noexcept {
 std::size_t Server::memory_bytes() const noexcept {
   const detail::Served& served = impl_->served;
   const detail::StreamBytes& streams = served.stream_memory.bytes;
-  return served.admission.memory_bytes() + streams.running + streams.held_back -
-         served.guessed_stream_bytes;
+  return served.admission.memory_bytes() + streams.running + streams.held_back +
+         served.decoded_messages.bytes() - served.guessed_stream_bytes;
 }
 
 void write_metrics(MetricsWriter& metrics, const Server& server,

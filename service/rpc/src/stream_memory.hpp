@@ -1,8 +1,7 @@
 #pragma once
 
-// Counts the memory that streams hold: requests, buffered messages, decoded messages and messages
-// that wait to be sent. It is counted apart from the memory of calls, so that streams cannot hold
-// up calls.
+// Counts the memory that streams hold: requests, buffered messages and messages that wait to be
+// sent. It is counted apart from the memory of calls, so that streams cannot hold up calls.
 //
 // Each stream has a `StreamCharge`, which is part of the `StreamAccount` of its connection, which
 // is part of the `StreamMemory` of its server or client.

@@ -38,7 +38,6 @@
 #include <system_error>
 #include <vector>
 
-#include "piccolo/core/detail/text.hpp"
 #include "piccolo/core/fiber.hpp"
 #include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/operation.hpp"
@@ -110,15 +109,6 @@ class RecordLog final : private FiberOwner {
   // The same without waiting: copies the record, which must be smaller than 4 GiB, and gives its
   // number.
   std::uint64_t add(std::span<const std::byte> record);
-  // The same two calls for a string or a string view.
-  template <detail::OnlyText Text>
-  Task<Result<std::uint64_t>> append(const Text& record) {
-    return append(detail::bytes_of_text(record));
-  }
-  template <detail::OnlyText Text>
-  std::uint64_t add(const Text& record) {
-    return add(detail::bytes_of_text(record));
-  }
   // Drops the record with this number and all later ones. The next record gets the number. If that
   // would leave a gap, all records are dropped.
   void drop_from(std::uint64_t number);

@@ -89,8 +89,8 @@ std::optional<Result<Message>> take_message(MessagePipe& pipe, std::string_view 
   DecodeBudget budget(pipe.options, bytes.size());
   Result<Message> message = Codec<Message>::decode(input);
   if (message) {
-    // The budget leaves out strings, which are as large as their encoding.
-    if (!pipe.try_pop(bytes.size() + budget.used())) return std::nullopt;
+    // The budget leaves out strings, which are no larger than their encoding.
+    if (!pipe.try_pop(budget.used())) return std::nullopt;
   } else {
     message =
         budget.is_exceeded() ? failure(Errc::message_too_long) : failure(std::errc::bad_message);
