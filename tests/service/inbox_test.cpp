@@ -174,6 +174,21 @@ BOTH_WORLDS("work that has waited for room keeps the order of `try_send` and `cl
   co_await scope.join();
 }
 
+BOTH_WORLDS("other senders go ahead of work that waits for room in another inbox") {
+  Inbox<int> rows(1);
+  Inbox<int> notes(4);
+  Scope scope(env.executor);
+  scope.spawn(send_then_close(env, rows.sender(), notes));
+  for (int tick = 100; tick < 105; ++tick) {
+    co_await env.clock.sleep_for(50ms);
+    co_await notes.sender().send(env, tick);
+    const Result<int> got = co_await notes.receive(env);
+    CHECK(got == tick);
+  }
+  for (int row = 0; row < 3; ++row) co_await rows.receive(env);
+  co_await scope.join();
+}
+
 struct Event {
   std::string text;
 };

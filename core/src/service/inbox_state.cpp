@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <iterator>
 #include <memory>
 #include <utility>
 
@@ -47,32 +48,50 @@ InboxState::InboxState(std::size_t capacity) noexcept : capacity_(capacity) {
 InboxState::~InboxState() = default;
 
 bool InboxState::must_wait(Side side) const noexcept {
-  const std::uint64_t size = visible_ - taken_;
+  const std::uint64_t size = sent_ - taken_;
   return !is_closed_ && (side == Side::sender ? size >= capacity_ : size == 0);
 }
 
 Result<void> InboxState::move_one(Side side, const Move& move) {
   const bool sends = side == Side::sender;
-  if (is_closed_ && (sends || visible_ == taken_)) return failure(Errc::mailbox_closed);
+  if (is_closed_ && (sends || sent_ == taken_)) return failure(Errc::mailbox_closed);
+  if (sends) enqueue_earlier_than(nullptr);
   move();
-  if (sends) {
-    visible_ = ++sent_;
-  } else {
-    ++taken_;
-    wake(Side::paused_work);
-  }
+  ++(sends ? sent_ : taken_);
   wake(sends ? Side::receiver : Side::sender);
+  wake(Side::paused_work);
   return {};
 }
 
 Result<void> InboxState::hold_back(PausedWork& paused, const Move& move, bool needs_room) {
-  if (is_closed_ || paused.has_closed(*this)) return failure(Errc::mailbox_closed);
-  if (!needs_room && sent_ - taken_ >= capacity_) return failure(std::errc::operation_would_block);
-  move();
+  const PausedWork::Target target = paused.target_of(*this);
+  std::vector<Move>& moves = target.values->moves;
+  if (is_closed_ || target.values->job_has_closed) return failure(Errc::mailbox_closed);
+  if (!needs_room && sent_ - taken_ + moves.size() >= capacity_)
+    return failure(std::errc::operation_would_block);
+  if (moves.empty()) held_.push_back(target.values);
   using Call = PausedWork::Call;
   paused.steps_.push_back(
-      {shared_from_this(), needs_room ? Call::send_blocking : Call::try_send, ++sent_});
+      {target, needs_room ? Call::send_blocking : Call::try_send, moves.size()});
+  moves.push_back(move);
   return {};
+}
+
+// Afterwards, the first `count` of these values have entered the queue.
+void InboxState::enqueue(HeldValues& values, std::size_t count) {
+  while (values.positions.size() < count) {
+    std::exchange(values.moves[values.positions.size()], nullptr)();
+    values.positions.push_back(sent_++);
+  }
+}
+
+// Null stands for a sender that comes after all jobs.
+void InboxState::enqueue_earlier_than(const HeldValues* later) {
+  for (auto each = held_.begin(); each != held_.end() && each->get() != later;) {
+    HeldValues& values = **each;
+    if (values.job_waits_here || is_closed_) enqueue(values, values.moves.size());
+    each = values.positions.size() == values.moves.size() ? held_.erase(each) : std::next(each);
+  }
 }
 
 void InboxState::wake(Side side) noexcept {
@@ -85,6 +104,8 @@ void InboxState::wake(Side side) noexcept {
     std::exchange(line.front(), nullptr)();
   }
 }
+
+bool InboxState::may_hold_back() noexcept { return ThreadRole::paused_work() != nullptr; }
 
 Result<void> InboxState::try_send(const Move& move) {
   PausedWork* const paused = ThreadRole::paused_work();
@@ -139,30 +160,35 @@ Task<Result<void>> InboxState::transfer(Workers& workers, Side side, const Move&
 void InboxState::close() noexcept {
   PausedWork* const paused = ThreadRole::paused_work();
   if (paused == nullptr || paused->empty()) return close_now();
-  paused->steps_.push_back({shared_from_this(), PausedWork::Call::close});
-  paused->closed_.push_back(this);
+  const PausedWork::Target target = paused->target_of(*this);
+  target.values->job_has_closed = true;
+  paused->steps_.push_back({target, PausedWork::Call::close});
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only a simulation holds values back
 void InboxState::close_now() noexcept {
   const std::scoped_lock lock(mutex_);
   is_closed_ = true;
-  visible_ = sent_;
+  enqueue_earlier_than(nullptr);
   wake(Side::sender);
   wake(Side::receiver);
   wake(Side::paused_work);
 }
 
-Task<void> InboxState::release(Workers& workers, std::uint64_t number, bool needs_room) {
+Task<void> InboxState::release(Workers& workers, HeldValues& values, std::size_t index,
+                               bool needs_room) {
   Result<void> waited = co_await yield();
   const Waiting waiting(*this, Side::paused_work);
   for (;;) {
     std::shared_ptr<Changes> woken;
     {
       const std::scoped_lock lock(mutex_);
-      // Later values can be visible already, but they take no room from this one.
-      const bool has_room = std::min(visible_, number - 1) < taken_ + capacity_;
+      // If the value is in the queue already, the later ones there take no room from it.
+      const bool is_enqueued = index < values.positions.size();
+      const bool has_room = (is_enqueued ? values.positions[index] : sent_) < taken_ + capacity_;
       if (!needs_room || has_room || is_closed_ || !waited) {
-        visible_ = std::max(visible_, number);
+        if (!is_enqueued) enqueue_earlier_than(&values);
+        enqueue(values, index + 1);
         wake(Side::receiver);
         co_return;
       }
@@ -173,16 +199,22 @@ Task<void> InboxState::release(Workers& workers, std::uint64_t number, bool need
   }
 }
 
-bool PausedWork::has_closed(const InboxState& inbox) const noexcept {
-  return std::ranges::find(closed_, &inbox) != closed_.end();
+PausedWork::Target PausedWork::target_of(InboxState& inbox) {
+  const auto found = std::ranges::find_if(
+      targets_, [&inbox](const Target& each) { return each.inbox.get() == &inbox; });
+  if (found != targets_.end()) return *found;
+  targets_.push_back({inbox.shared_from_this(), std::make_shared<HeldValues>()});
+  return targets_.back();
 }
 
 Task<void> PausedWork::finish(Workers& workers) {
-  for (const Step& step : steps_) {
-    if (step.call == Call::close) {
-      step.inbox->close_now();
+  for (const auto& [target, call, index] : steps_) {
+    if (call == Call::close) {
+      target.inbox->close_now();
     } else {
-      co_await step.inbox->release(workers, step.number, step.call == Call::send_blocking);
+      target.values->job_waits_here = true;
+      co_await target.inbox->release(workers, *target.values, index, call == Call::send_blocking);
+      target.values->job_waits_here = false;
     }
   }
 }

@@ -34,7 +34,10 @@ class Inbox {
   struct State : detail::InboxState {
     using InboxState::InboxState;
     Move pushing(T& value) {
-      return [this, &value] { values.push_back(std::move(value)); };
+      if (!may_hold_back()) return [this, &value] { values.push_back(std::move(value)); };
+      return [this, kept = std::make_shared<std::optional<T>>(std::move(value))] {
+        values.push_back(std::move(**kept));
+      };
     }
     std::deque<T> values;
   };
