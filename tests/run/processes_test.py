@@ -81,7 +81,7 @@ class Processes(RunTest):
                 self.passes(subject(), loop)
 
     def test_a_thread_that_polls_under_a_lock_lets_another_one_take_it(self):
-        for lock, inside in (("mutex", "nothing"), ("two-mutexes", "count"), ("mutex", "sleep"),
+        for lock, inside in (("mutex", "nothing"), ("two-mutexes", "count"), ("mutex", "local-count"), ("mutex", "sleep"),
                              ("spin-lock", "yield"), ("spin-lock", "read-clock")):
             with self.subTest(lock=lock, inside=inside):
                 # Without faults, no preemption helps the other thread.

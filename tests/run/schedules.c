@@ -63,8 +63,7 @@ static void* read_filled(void* unused) {
 static int all_workers(void) {
   enum { workers = 24 };
   pthread_t threads[workers + 1];
-  for (int i = 0; i <= workers; ++i)
-    pthread_create(&threads[i], NULL, i < workers ? fill : read_filled, NULL);
+  for (int i = 0; i <= workers; ++i) pthread_create(&threads[i], NULL, i < workers ? fill : read_filled, NULL);
   for (int i = 0; i <= workers; ++i) pthread_join(threads[i], NULL);
   return has_seen_gap;
 }
@@ -87,8 +86,7 @@ static int sections(void) {
 }
 
 static int processes(void) {
-  volatile long* const shared =
-      mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  volatile long* const shared = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   const pid_t child = fork();
   for (int i = 0; i < rounds; ++i) {
     if (is_fixed) __atomic_fetch_add(shared, 1, __ATOMIC_SEQ_CST);
@@ -200,8 +198,8 @@ static long now(void) {
   return time.tv_sec * 1000000000 + time.tv_nsec;
 }
 
-// The simulator answers readings into the stack without leaving the program. They must cost and
-// show what the others do.
+// The simulator answers readings into the stack without leaving the program. They must cost and show
+// what the others do.
 static int read_clocks(const char* place) {
   static struct timespec in_data;
   struct timespec in_stack;
@@ -214,8 +212,7 @@ static int read_clocks(const char* place) {
     if (i % 7 == 0) gettimeofday((struct timeval*)time, NULL);
     if (i % 7 == 0) memcpy(&day, time, sizeof day);
     clock_gettime(i % 3 == 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC, time);
-    sum = sum * 31 + time->tv_sec + time->tv_nsec + day.tv_usec +
-          (i % 5 == 0 ? __builtin_ia32_rdtsc() : 0);
+    sum = sum * 31 + time->tv_sec + time->tv_nsec + day.tv_usec + (i % 5 == 0 ? __builtin_ia32_rdtsc() : 0);
   }
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, time);
   printf("readings %lu %ld\n", sum, time->tv_nsec);
@@ -228,10 +225,8 @@ __attribute__((cold, noinline)) static unsigned no_time_stamp(void) { return put
 __attribute__((optimize("O2"), noinline)) static int cold_time_stamp(void) {
   unsigned time = 0;
   __asm__ volatile(".rept 150; nop; .endr");
-  if (is_fixed)
-    time = no_time_stamp();
-  else
-    __asm__ volatile("rdtsc" : "=a"(time) : : "rdx");
+  if (is_fixed) time = no_time_stamp();
+  else __asm__ volatile("rdtsc" : "=a"(time) : : "rdx");
   page_size = time;
   __asm__ volatile(".rept 150; nop; .endr");
   return 0;
@@ -255,17 +250,10 @@ static int interrupt_time_stamps(void) {
 
 // As Go's race detector does.
 static int report_race(void) {
-  if (!is_fixed)
-    mmap((void*)0x200000000000, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
-  const char* const parts[] = {"==================\n",
-                               "WARNING: DATA RACE",
-                               "\n",
-                               "Write at 0x10 by goroutine 7:\n",
-                               "  runtime.mapassign()\n      /go/src/runtime/map.go:578 +0x0\n",
-                               "  example.org/a.(*T).put()\n      /src/my a/t.go:21 +0x3c\n",
-                               "\n",
-                               "Goroutine 7 (running) created at:\n",
-                               "==================\n"};
+  if (!is_fixed) mmap((void*)0x200000000000, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
+  const char* const parts[] = {"==================\n", "WARNING: DATA RACE", "\n", "Write at 0x10 by goroutine 7:\n",
+      "  runtime.mapassign()\n      /go/src/runtime/map.go:578 +0x0\n", "  example.org/a.(*T).put()\n      /src/my a/t.go:21 +0x3c\n",
+      "\n", "Goroutine 7 (running) created at:\n", "==================\n"};
   for (size_t i = 0; i < sizeof parts / sizeof *parts; ++i) fputs(parts[i], stderr);
   return 0;
 }
@@ -282,8 +270,7 @@ static int calibrate(void) {
 // There is no padding within reach of a short jump.
 static void* spin_without_padding(void* unused) {
   long sum = 0, turns = 0;
-  for (; !stop; ++turns)
-    __asm__ volatile(".rept 50; add $1, %0; .endr; pause; .rept 50; add $1, %0; .endr" : "+a"(sum));
+  for (; !stop; ++turns) __asm__ volatile(".rept 50; add $1, %0; .endr; pause; .rept 50; add $1, %0; .endr" : "+a"(sum));
   if (sum != 100 * turns) abort();
   return unused;
 }
@@ -334,13 +321,25 @@ static void* poll_under_lock(void* unused) {
   return unused;
 }
 
+// The count is in a register that the functions of the mutex save on the stack.
+__attribute__((optimize("O2"))) static void* count_in_register(void* unused) {
+  register int polls __asm__("rbx") = 0;
+  for (int has_stopped = 0; !has_stopped; pthread_mutex_unlock(&mutex)) {
+    __asm__ volatile("add $1, %0" : "+r"(polls));
+    pthread_mutex_lock(&mutex);
+    has_stopped = stop;
+  }
+  return unused;
+}
+
 static int stop_polling(const char* kind, const char* inside) {
   kind_of_lock = kind[0];
   inside_lock = inside[0];
   pthread_spin_init(&spin_lock, PTHREAD_PROCESS_PRIVATE);
   pthread_t threads[2];
   const int pollers = kind_of_lock == 'w' ? 2 : 1;
-  for (int i = 0; i < pollers; ++i) pthread_create(&threads[i], NULL, poll_under_lock, NULL);
+  for (int i = 0; i < pollers; ++i)
+    pthread_create(&threads[i], NULL, inside_lock == 'l' ? count_in_register : poll_under_lock, NULL);
   usleep(1000);
   const long before = now();
   lock();
@@ -374,27 +373,17 @@ static int use_instructions(void) {
   pthread_t rival;
   pthread_create(&rival, NULL, (void* (*)(void*))pause, NULL);
   long b = 1, s = 2, d = 3, a = 0, high = 0;
-  __asm__ volatile(
-      "add operand(%%rip), %0; add operand(%%rip), %1; add operand(%%rip), %2; add operand(%%rip), "
-      "%%bh\n"
-      "vmovq operand+8(%%rip), %%xmm0; vpaddq operand(%%rip), %%xmm0, %%xmm9; vmovq %%xmm9, %3\n"
-      ".byte 0x49, 0x03, 0x05; .long operand - . - 4; lock addq $1, operand(%%rip)"
-      : "+b"(b), "+S"(s), "+D"(d), "+a"(a)
-      :
-      : "xmm0", "xmm9", "memory", "cc");
+  __asm__ volatile("add operand(%%rip), %0; add operand(%%rip), %1; add operand(%%rip), %2; add operand(%%rip), %%bh\n"
+                   "vmovq operand+8(%%rip), %%xmm0; vpaddq operand(%%rip), %%xmm0, %%xmm9; vmovq %%xmm9, %3\n"
+                   ".byte 0x49, 0x03, 0x05; .long operand - . - 4; lock addq $1, operand(%%rip)"
+                   : "+b"(b), "+S"(s), "+D"(d), "+a"(a) : : "xmm0", "xmm9", "memory", "cc");
   if (b != 0x304 || s != 5 || d != 6 || a != 10) return 1;
   a = high = 4;
-  __asm__ volatile("lock cmpxchg16b operand(%%rip)"
-                   : "+a"(a), "+d"(high)
-                   : "b"(0L), "c"(8L)
-                   : "memory", "cc");
+  __asm__ volatile("lock cmpxchg16b operand(%%rip)" : "+a"(a), "+d"(high) : "b"(0L), "c"(8L) : "memory", "cc");
   if (operand[0] != 0 || operand[1] != 8) return 2;
-  __asm__ volatile(
-      "lea 1f(%%rip), %%rax; mov %%rax, %0; 1: divl operand(%%rip)\n"
-      "lea 2f(%%rip), %%rax; mov %%rax, %0; 2: mov %%eax, %2"
-      : "=m"(fault_at)
-      : "b"(11L), "m"(constant)
-      : "rax", "rdx", "memory", "cc");
+  __asm__ volatile("lea 1f(%%rip), %%rax; mov %%rax, %0; 1: divl operand(%%rip)\n"
+                   "lea 2f(%%rip), %%rax; mov %%rax, %0; 2: mov %%eax, %2"
+                   : "=m"(fault_at) : "b"(11L), "m"(constant) : "rax", "rdx", "memory", "cc");
   __asm__ volatile("call *pointer_to_call(%%rip)" : "=a"(a) : : "rcx", "r11", "memory", "cc");
   return wrong_faults != 0 ? 3 : (int)a != getpid() ? 4 : 0;
 }
@@ -404,8 +393,7 @@ static int use_instructions(void) {
 static int reserve(void) {
   int usable = 0;
   for (unsigned long tebibytes = 1; tebibytes < 128; ++tebibytes) {
-    char* const at = mmap((void*)(tebibytes << 40), 1 << 30, PROT_NONE,
-                          MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
+    char* const at = mmap((void*)(tebibytes << 40), 1 << 30, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
     if (at == MAP_FAILED && errno == EEXIST) continue;
     if (at == MAP_FAILED || mprotect(at, 1 << 21, PROT_READ | PROT_WRITE) != 0) return 1;
     usable += ++*at;

@@ -33,18 +33,24 @@ class Taint {
                                 ZYDIS_MNEMONIC_XADD};
     const ZydisDecodedInstruction& decoded = next.decoded();
     if (decoded.mnemonic == ZYDIS_MNEMONIC_NOP) return true;
+    // Functions save registers on the stack, always with 8 bytes, whatever the width of a counter.
+    const bool uses_stack =
+        decoded.mnemonic == ZYDIS_MNEMONIC_PUSH || decoded.mnemonic == ZYDIS_MNEMONIC_POP;
     const std::optional<bool> uses_counter = reads_counter(next, cpu);
     const ZydisAccessedFlags flags =
         decoded.cpu_flags != nullptr ? *decoded.cpu_flags : ZydisAccessedFlags{};
     if (!uses_counter || (flags.tested & flags_) != 0) return false;
-    if (*uses_counter && std::ranges::count(linear, decoded.mnemonic) == 0) return false;
+    if (*uses_counter && !uses_stack && std::ranges::count(linear, decoded.mnemonic) == 0)
+      return false;
     const std::uint32_t written = flags.modified | flags.set_0 | flags.set_1 | flags.undefined;
     flags_ = *uses_counter ? flags_ | written : flags_ & ~written;
     for (const ZydisDecodedOperand& each : next.operands()) {
       const std::optional<Location> location = location_of(each, next, cpu);
       if (!location || (each.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) == 0) continue;
       const std::size_t size = each.size / 8U;
-      if (*uses_counter) {
+      if (*uses_counter && uses_stack) {
+        if (location != number_of(ZYDIS_REGISTER_RSP)) locations.insert(*location);
+      } else if (*uses_counter) {
         if (size > widest_counter || (width != 0 && width != size)) return false;
         width = size;
         locations.insert(*location);
