@@ -88,6 +88,11 @@ def test_handled_assertion():
         assert library.is_up(), "not yet"
     except AssertionError:
         library.call()
+def test_assertion_handled_with_others():
+    try:
+        assert library.is_up(), "not yet"
+    except (KeyError, Exception):
+        library.call()
 def test_wrong_before_a_fixture(cleaned): assert library.is_up()
 def test_wrong_in_a_group():
     if not library.is_up(): raise ExceptionGroup("Down", [library.Down("one"), ExceptionGroup("inner", [ValueError("14")])])
@@ -98,12 +103,12 @@ def test_wrong_in_a_group():
         self.write("test_all.py", self.CASES)
         wrong = set(re.findall(r"def (test_wrong\w+)", self.CASES))
         # Only the default style has enough source to show a `finally` or an `except`.
-        for style, more in (("auto", "test_key_before_a_clean_up"), ("short", "test_handled_assertion"),
-                            ("native", "test_handled_assertion")):
+        handled = {"test_handled_assertion", "test_assertion_handled_with_others"}
+        for style, more in (("auto", {"test_key_before_a_clean_up"}), ("short", handled), ("native", handled)):
             with self.subTest(style):
                 self.describe(f"{PYTEST} --tb={style}", top='duration = "1s"\nrecovery_timeout = "9s"')
                 cases = self.result(1, [*ONE, *OUTAGE])["cases"]
-                self.assertEqual({each["name"] for each in cases if each["failed_seeds"] > 0}, wrong | {more})
+                self.assertEqual({each["name"] for each in cases if each["failed_seeds"] > 0}, wrong | more)
 
     def test_a_handled_exception_only_warns(self):
         self.write("passed.xml", junit("first_use"))

@@ -194,7 +194,14 @@ bool was_leaving_test(std::span<const PythonException> chain,
 
 bool is_handled_assertion(std::span<const PythonException> chain) {
   return std::ranges::any_of(blocks_of_handler(chain), [](std::string_view each) {
-    return each.starts_with("except") && each.contains("AssertionError");
+    const auto names = [each](std::string_view type) {
+      return std::ranges::any_of(std::string_view(" (,"), [each, type](char before) {
+        return each.contains(before + std::string(type));
+      });
+    };
+    return each.starts_with("except:") ||
+           (each.starts_with("except") &&
+            (names("AssertionError") || names("Exception") || names("BaseException")));
   });
 }
 

@@ -6,9 +6,8 @@
 // earlier one is a failure of its own if, for example, an assertion failed and the clean-up then
 // failed too. It is not if a library has caught it and raised its own exception instead; such an
 // exception never reaches the code of the test. If it does reach that code, the test may still have
-// handled it. So it is only certain if it is an assertion that no visible `except AssertionError`
-// has caught, or if the source in the traceback shows that it was leaving the test through
-// `finally`.
+// handled it. So it is only certain if it is an assertion that no visible `except` has caught,
+// or if the source in the traceback shows that it was leaving the test through `finally`.
 
 #include "message_lines.hpp"
 
