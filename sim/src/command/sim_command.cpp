@@ -34,7 +34,6 @@ namespace piccolo::sim {
 namespace {
 
 constexpr std::uint64_t failures_max_default = 10;
-constexpr const char* seed_timeout_default = "60s";
 
 struct SimFlags : SingleRunFlags {
   std::string seed;
@@ -46,6 +45,7 @@ struct SimFlags : SingleRunFlags {
   std::optional<std::string> failures_max;
   bool keep_going = false;
   std::optional<std::string> check;
+  std::string patience = "60s";
   bool strict = false;
   std::optional<std::string> jsonl;
   std::optional<std::string> junit;
@@ -80,7 +80,7 @@ CampaignOptions campaign_of(const SimFlags& flags) {
   if (flags.time_budget) options.time_budget = parse_budget("--time-budget", *flags.time_budget);
   options.check_ppm = parse_check_share(flags.check.value_or("1%"));
   options.fork = !flags.no_fork;
-  options.seed_patience = parse_seed_timeout(flags.seed_timeout.value_or(seed_timeout_default));
+  options.seed_patience = parse_seed_timeout(flags.patience);
   return options;
 }
 
@@ -179,8 +179,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   options.seeds = {seed, seed};
   options.shard = {};
   options.check_ppm = 0;
-  if (!flags.seed_timeout)
-    options.seed_patience = Duration(0);  // as in the run that has just ended
+  options.seed_patience = Duration(0);  // as in the run that has just ended
   const bool saves = out && (exit_code == exit_failed || exit_code == exit_liveness);
   if (!saves && !flags.junit) return exit_code;
   Report report{head_of(called, chosen, options.seeds, flags.strict),
@@ -327,10 +326,10 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
       .add_flag("--keep-going", flags.keep_going,
                 "Run all seeds, however many fail; the default for shards")
       ->excludes(most);
-  add("--seed-timeout", flags.seed_timeout,
+  add("--seed-timeout", flags.patience,
       "Limit for one run, in CPU time plus time blocked in real system calls, or `none`. A run "
       "that exceeds it is reported as unfinished, or as hung if it makes no progress",
-      "TIME", seed_timeout_default);
+      "TIME", flags.patience);
   command.add_old_option("--seed-patience", "--seed-timeout");
   const std::string check = unless_parameter("--check-determinism", "--check", worlds);
   add(check, flags.check,

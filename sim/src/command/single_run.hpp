@@ -19,8 +19,8 @@ struct SingleRunFlags : WorldFlags, ReportFlags {
   bool no_fork = false;
   bool as_test = false;  // see `judge_repro`
   std::optional<std::string> nearby_runs;
-  std::optional<std::string> seed_timeout;
-  std::optional<std::string> follow;  // a text, whose path is printed in place of the log
+  std::optional<std::string> seed_timeout;  // only of `replay`
+  std::optional<std::string> follow;        // a text, whose path is printed in place of the log
 };
 
 // The value of --seed-timeout; zero for `none`.
