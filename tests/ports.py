@@ -1,7 +1,7 @@
 """Ports for the real servers of tests, which run in parallel.
 
-A server binds its ports some time after they were found free, and again after each restart. So a test also reserves them until its
-process ends. The reservation is an abstract Unix socket, which the kernel removes by itself."""
+A server binds its ports some time after they were found free, and again after each restart. So a test also reserves them until
+its process ends. The reservation is an abstract Unix socket, which the kernel removes by itself."""
 
 import random
 import socket

@@ -284,8 +284,8 @@ Task<void> tell_outages_from_denials(Env& env) {
   scope.spawn(server.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
   struct Case {
     NameServer server;
-    const char* name;
-    const char* expected;
+    const char* name = "";
+    const char* expected = "";
   };
   const std::array cases{
       Case{{1}, "pods.test", "ok"},

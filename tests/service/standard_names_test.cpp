@@ -30,7 +30,8 @@ Task<void> store_text(Env& env) {
   CHECK(outcome(written) == "ok");
   Result<std::vector<std::byte>> found = co_await file.read();
   CHECK(text_of(found.value()) == std::string(40, 'v'));
-  co_await file.write({});
+  writing = file.write({});  // a braced list still means bytes
+  co_await std::move(writing);
   found = co_await file.read();
   CHECK(found.value().empty());
 }

@@ -165,7 +165,7 @@ TEST_CASE("sim: a confirmed guess limits unread streams whose handlers begin lat
 }
 
 // 300 bytes on the wire, and 300 KB when it is decoded.
-using Batch = std::vector<std::optional<std::array<char, 1000>>>;
+using Batch = std::vector<std::optional<std::array<std::int64_t, 125>>>;
 constexpr std::size_t batch_rows = 300;
 
 struct Upload {
