@@ -22,7 +22,8 @@ std::error_code lookup_error(int code) noexcept {
     case EAI_AGAIN:
       return make_error_code(Errc::resolve_again);
     case EAI_SYSTEM:
-      return system_error(errno);
+      // glibc sets EBUSY if no module has found the name, and the last one is not installed.
+      return errno == EBUSY ? make_error_code(Errc::host_not_found) : system_error(errno);
     case EAI_MEMORY:
       return std::make_error_code(std::errc::not_enough_memory);
     default:  // EAI_NONAME, EAI_NODATA, EAI_ADDRFAMILY and EAI_FAIL

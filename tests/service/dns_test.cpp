@@ -277,7 +277,8 @@ Task<std::string> outcome_of_lookup(Env& env, std::string name) {
 }
 
 // dns_test.py mounts the nsswitch.conf of the working directory in /etc. glibc reads that file
-// again when it has changed, and skips a module that is not installed.
+// again when it has changed. Some of these modules are usually not installed, which must not
+// matter.
 Task<void> tell_outages_from_denials(Env& env) {
   NameServer server;
   Scope scope(env.executor);
@@ -300,7 +301,7 @@ Task<void> tell_outages_from_denials(Env& env) {
       Case{{1, Trouble::failing}, "listed.test", "ok"},
       Case{{0}, "listed.test", "ok"},
   };
-  for (const char* const modules : {"files dns myhostname", "dns files", "files dns files",
+  for (const char* const modules : {"files dns myhostname", "dns files", "files dns missing",
                                     "files mdns4_minimal [NOTFOUND=return] dns", "files dns"}) {
     std::ofstream("nsswitch.conf") << "hosts: " << modules << '\n';
     for (const Case& each : cases) {
