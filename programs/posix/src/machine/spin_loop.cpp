@@ -104,8 +104,8 @@ std::size_t count_atomics(CpuState cpu, std::span<const std::uint64_t> path) noe
 
 }  // namespace
 
-CpuStop run_to_atomic(CpuState& cpu, std::size_t skipped) {
-  for (std::size_t steps = 0; steps < SpinLoop::longest && (cpu.flags & trap_flag) == 0; ++steps) {
+CpuStop run_to_atomic(CpuState& cpu, std::size_t skipped, std::size_t& steps_left) {
+  for (; steps_left > 0 && (cpu.flags & trap_flag) == 0; --steps_left) {
     if (!skip_pause(cpu)) {
       const std::optional<NextInstruction> next = NextInstruction::of(cpu);
       if (is_patched_rdtsc(cpu.rip) || !next || !next->accesses(cpu)) break;
@@ -202,7 +202,8 @@ void SpinLoop::turn(CpuState& cpu) {
   if (atomics_ == 0) {
     run_instructions(cpu, choice % length_);
   } else {
-    for (std::size_t left = choice % atomics_ + 1; left > 0; --left) run_to_atomic(cpu, 0);
+    std::size_t steps_left = 2 * length_;
+    run_to_atomic(cpu, choice % atomics_, steps_left);
   }
   content_ = read_ranges();
 }

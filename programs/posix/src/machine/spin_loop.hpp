@@ -70,8 +70,8 @@ class SpinLoop {
 
 // A thread that polls under a lock is without that lock just before the atomic instruction that
 // takes it. This executes at least one instruction, and stops before the atomic one that follows
-// `skipped` others. Gives `stepped` there; `stalled` if it does not come soon; or any other stop
-// that the thread has reached.
-CpuStop run_to_atomic(CpuState& cpu, std::size_t skipped);
+// `skipped` others. Gives `stepped` there; `stalled` if the steps run out, or an instruction
+// cannot be stepped; or any other stop that the thread has reached.
+CpuStop run_to_atomic(CpuState& cpu, std::size_t skipped, std::size_t& steps_left);
 
 }  // namespace piccolo::posix

@@ -80,7 +80,9 @@ CpuStop Computation::run() {
   count_readings();
   if (stop.reason == CpuStop::Reason::yields) stop = search_after_yield();
   if (stop.reason == CpuStop::Reason::yields) {
-    slice_.add_pauses(process_.env.clock.now());
+    // A loop that also makes system calls gets its turns for those.
+    constexpr std::size_t yields_without_calls = 4;
+    if (yields_ >= yields_without_calls) slice_.add_pauses(process_.env.clock.now());
   } else if (turn == 0 || stop.reason != CpuStop::Reason::preempted) {
     yields_ = 0;
   }
@@ -152,7 +154,9 @@ CpuStop Computation::run_turn(std::uint32_t number) {
   constexpr std::uint64_t atomics_max = 4;
   process_.memory->clear_common_breakpoints();  // or the result would depend on them
   thread_.cpu.clock.steps_end = thread_.cpu.clock.step;
-  const CpuStop stop = run_to_atomic(thread_.cpu, mix64(number) % atomics_max);
+  std::size_t steps_left = slice_.steps_for_turns();
+  const CpuStop stop = run_to_atomic(thread_.cpu, mix64(number) % atomics_max, steps_left);
+  slice_.end_turn(stop.reason == CpuStop::Reason::stepped, steps_left);
   if (stop.reason == CpuStop::Reason::stepped) {
     end_of_slice_ = GrowingPause::longest;
   } else if (stop.reason != CpuStop::Reason::stalled) {

@@ -57,7 +57,7 @@ void TimeSlice::note_time(TimePoint now, bool has_yielded) noexcept {
   if (std::exchange(now_, now) == now) return;
   if (!has_yielded) {
     turns_ = 0;
-    calls_to_turn_ = calls_to_first_turn;
+    calls_to_turn_ = std::max(calls_to_turn_, calls_to_first_turn);
   }
   last_wait_ = now;
   calls_ = 0;
@@ -98,6 +98,21 @@ std::uint32_t TimeSlice::plan_next_turn() noexcept {
   constexpr std::uint32_t slices_max = 32;
   calls_to_turn_ = std::int64_t{calls_per_slice} * std::min(1 + turns_ / per_slice, slices_max);
   return ++turns_;
+}
+
+// The allowances grow, for loops with much work between their atomic instructions. The rests grow
+// faster, so the steps take an ever smaller part of the time.
+void TimeSlice::end_turn(bool has_found_atomic, std::size_t steps_left) noexcept {
+  constexpr unsigned doublings_max = 4;
+  constexpr unsigned growths_of_rest_max = 12;
+  constexpr std::int64_t first_rest = 64'000;  // calls
+  steps_left_ = steps_left;
+  if (!has_found_atomic && steps_left > 0) return;
+  if (!has_found_atomic) {
+    calls_to_turn_ = first_rest << (2 * std::min(used_allowances_, growths_of_rest_max));
+    ++used_allowances_;
+  }
+  steps_left_ = first_allowance << std::min(used_allowances_, doublings_max);
 }
 
 void TimeSlice::add_pauses(TimePoint now) noexcept {

@@ -8,6 +8,7 @@
 #include <sys/syscall.h>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -45,6 +46,11 @@ class TimeSlice {
   // gets a turn now and then, in which it pauses elsewhere. Returns the number of the turn that is
   // due, or 0.
   std::uint32_t take_turn() noexcept { return calls_to_turn_ > 0 ? 0 : plan_next_turn(); }
+  // Single steps are slow, and the threads of runtimes such as Erlang's often spin for a while
+  // without any lock. So the turns that find no atomic instruction share an allowance of steps.
+  // When that is used up, the next turn comes much later, even if the thread waits in between.
+  std::size_t steps_for_turns() const noexcept { return steps_left_; }
+  void end_turn(bool has_found_atomic, std::size_t steps_left) noexcept;
   bool is_polling() const noexcept { return turns_ > 0 || yields_ > yields_of_polling; }
   // The thread has stopped with `CpuStop::Reason::yields`, which counts as a whole slice.
   void add_pauses(TimePoint now) noexcept;
@@ -72,6 +78,7 @@ class TimeSlice {
  private:
   static constexpr Duration slice = std::chrono::microseconds(200);
   static constexpr std::uint64_t yields_of_polling = 1000;
+  static constexpr std::size_t first_allowance = 256;  // single steps
   static constexpr std::int64_t calls_to_first_turn = 16'000;
 
   void note_time(TimePoint now, bool has_yielded = false) noexcept;
@@ -84,6 +91,9 @@ class TimeSlice {
   std::uint64_t failed_call_ = 0;
   int error_ = 0;
   Duration pause_after_call_{0};
+
+  unsigned used_allowances_ = 0;
+  std::size_t steps_left_ = first_allowance;
 
   // Since its last wait other than `sched_yield`.
   std::uint32_t turns_ = 0;
