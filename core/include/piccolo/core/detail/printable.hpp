@@ -43,6 +43,7 @@ auto converted_for_printing(T value) noexcept {
 template <class Argument>
 struct Printable {
   using type = Argument;
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): callers pass their own parameters
   static Argument& of(Argument& value) noexcept { return value; }
 };
 template <class Argument>
