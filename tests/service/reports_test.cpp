@@ -97,13 +97,13 @@ struct WithDataMember : OneField {
   std::vector<std::string> field_names;
 };
 struct WithVariable : OneField {
-  static std::vector<std::string> field_names;
+  static inline std::vector<std::string> field_names;
 };
-struct WithoutDefinition : OneField {
-  static const std::array<const char*, 1> field_names;
+struct WithoutConstexpr : OneField {
+  static inline const std::array<const char*, 1> field_names{"value"};
 };
 struct WithFunction : OneField {
-  static std::vector<std::string> field_names();
+  static std::vector<std::string> field_names() { return {"value"}; }
 };
 struct WithType : OneField {
   using field_names = std::array<const char*, 1>;
@@ -125,7 +125,7 @@ bool has_no_names() {
 }
 
 TEST_CASE("a `field_names` that does not have the documented form is ignored") {
-  CHECK(has_no_names<WithDataMember, WithVariable, WithoutDefinition, WithFunction, WithType,
+  CHECK(has_no_names<WithDataMember, WithVariable, WithoutConstexpr, WithFunction, WithType,
                      WithPrivate, WithNumbers, WithOtherFields>());
   CHECK(!has_no_names<Entry>());
 }
