@@ -228,6 +228,7 @@ Task<void> upload_batches(Env& env) {
     CHECK(outcome(end) == "end_of_stream");
   }
   CHECK(env.clock.now() - released < 5s);
+  uploads.clear();  // one of them must not outlive `other`
   co_await pair.finish();
 }
 
