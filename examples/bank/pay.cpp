@@ -3,7 +3,7 @@
 #include <iostream>
 
 #include "bank.hpp"
-#include "piccolo/real_world.hpp"
+#include "piccolo/real.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;

@@ -5,7 +5,7 @@
 
 #include "gateway.hpp"
 #include "piccolo/config.hpp"
-#include "piccolo/real_world.hpp"
+#include "piccolo/real.hpp"
 
 using namespace piccolo;
 

@@ -1,7 +1,7 @@
 // A server and a client that greet each other every second. `hello real` runs both on the loopback
 // of this machine, and `hello sim --seeds 1..100` runs them in the simulator with all faults.
 
-#include "piccolo/real_world.hpp"
+#include "piccolo/real.hpp"
 #include "piccolo/testing.hpp"
 
 using namespace piccolo;

@@ -5,7 +5,7 @@
 
 #include "journal.hpp"
 #include "piccolo/config.hpp"
-#include "piccolo/real_world.hpp"
+#include "piccolo/real.hpp"
 #include "piccolo/rpc.hpp"
 
 using namespace piccolo;

@@ -2,7 +2,7 @@
 
 #include <iostream>
 
-#include "piccolo/real_world.hpp"
+#include "piccolo/real.hpp"
 #include "service.hpp"
 
 int main(int argc, char** argv) {

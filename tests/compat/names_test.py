@@ -16,7 +16,7 @@ ROOT = HERE.parent.parent
 # The headers of 0.5.0 and earlier, and those that they included. All later ones may gain names.
 FROZEN = {header for commit in ("70d03fb", "bbf188f", "e511854", "1082bb4c") for header in read(HERE / commit / "names.txt")}
 MAIN_HEADERS = [f"piccolo/{name}.hpp"
-                for name in "piccolo real_world rpc tls asio testing config replication replication/world programs".split()]
+                for name in "piccolo real rpc tls asio testing config replication replication/world programs".split()]
 
 
 @cache

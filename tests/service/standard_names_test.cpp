@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "piccolo/os/scratch_directory.hpp"
-#include "piccolo/real_world.hpp"
+#include "piccolo/real.hpp"
 #include "support.hpp"
 
 namespace piccolo::service_test::standard_names {
