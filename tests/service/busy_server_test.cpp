@@ -147,8 +147,10 @@ TEST_CASE("sim: a call that can start soon is not refused") {
   conformance::run(conformance::Backend::sim, wait_briefly);
 }
 
-Task<void> exceed_the_handlers(Env& env) {
-  RpcPair pair(env, {.requests_per_connection_max = 5000});
+// Makes four calls more than the server has handlers.
+Task<Outcomes> exceed_the_handlers(Env& env, rpc::Options options) {
+  options.requests_per_connection_max = 5000;
+  RpcPair pair(env, options);
   const Block request;
   Outcomes outcomes;
   Scope calls(env.executor);
@@ -158,31 +160,27 @@ Task<void> exceed_the_handlers(Env& env) {
   CHECK(pair.blocked == 4096);
   pair.release.set();
   co_await calls.join();
-  CHECK(outcomes == Outcomes{{"ok", 4100}});
   co_await pair.finish();
+  co_return outcomes;
+}
+
+Task<void> wait_for_handlers(Env& env) {
+  const rpc::Options defaults;
+  const Outcomes outcomes = co_await exceed_the_handlers(env, defaults);
+  CHECK(outcomes == Outcomes{{"ok", 4100}});
 }
 
 TEST_CASE("sim: with the default memory limit, calls only wait") {
-  conformance::run(conformance::Backend::sim, exceed_the_handlers);
+  conformance::run(conformance::Backend::sim, wait_for_handlers);
 }
 
 Task<void> choose_load_shedding(Env& env) {
   for (const bool shed_load : {false, true}) {
     const std::size_t memory = shed_load ? rpc::Options().memory_bytes_max : 4 << 20;
-    RpcPair pair(
-        env,
-        {.requests_per_connection_max = 5000, .memory_bytes_max = memory, .shed_load = shed_load});
-    const Block request;
-    Outcomes outcomes;
-    Scope calls(env.executor);
-    for (int each = 0; each < 4100; ++each)
-      calls.spawn(count_outcome(pair.peer, &request, 10s, outcomes));
-    co_await env.clock.sleep_for(5s);
-    pair.release.set();
-    co_await calls.join();
+    const rpc::Options options{.memory_bytes_max = memory, .shed_load = shed_load};
+    Outcomes outcomes = co_await exceed_the_handlers(env, options);
     CHECK(outcomes["overloaded"] == (shed_load ? 4 : 0));
     CHECK(outcomes["ok"] + outcomes["overloaded"] == 4100);
-    co_await pair.finish();
   }
 }
 

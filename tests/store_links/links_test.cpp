@@ -151,17 +151,22 @@ TEST_CASE("links: each server learns who is at each address") {
   CHECK(n1.changes == std::vector<std::string>{"n1:7000 up", "n2:7000 up"});
 }
 
+// Starts two servers, of which `n1` knows only `n2`.
+void start_pair(World& world, Server& n1, Server& n2) {
+  n1.hosts = {{"n2", members_port}};
+  for (Server* const server : {&n1, &n2}) {
+    const char* const name = server == &n1 ? "n1" : "n2";
+    world.start(world.add_process(world.add_host(name), name,
+                                  [server](Env& env) { return serve(env, server); }));
+  }
+}
+
 TEST_CASE("links: a connection outlasts DNS answers that lack its address family, for a minute") {
   const auto changes_with = [](NameTrouble::What what, Duration time) {
     Server n1(11);
     Server n2(12);
-    n1.hosts = {{"n2", members_port}};
     World world(1, WorldOptions());
-    for (Server* const server : {&n1, &n2}) {
-      const char* const name = server == &n1 ? "n1" : "n2";
-      world.start(world.add_process(world.add_host(name), name,
-                                    [server](Env& env) { return serve(env, server); }));
-    }
+    start_pair(world, n1, n2);
     CHECK(world.run_until(TimePoint(seconds(5))));
     n1.members.clear();  // so that it goes on recording changes
     world.inject(NameTrouble{1, what}).heal_at(world.now() + time);
@@ -178,13 +183,8 @@ TEST_CASE("links: a connection outlasts DNS answers that lack its address family
 TEST_CASE("links: a member is reached although lookups take longer than `connect_timeout`") {
   Server n1(11);
   Server n2(12);
-  n1.hosts = {{"n2", members_port}};
   World world(1, WorldOptions());
-  for (Server* const server : {&n1, &n2}) {
-    const char* const name = server == &n1 ? "n1" : "n2";
-    world.start(world.add_process(world.add_host(name), name,
-                                  [server](Env& env) { return serve(env, server); }));
-  }
+  start_pair(world, n1, n2);
   world.inject(NameTrouble{.host = 1, .what = NameTrouble::What::late, .late = seconds(3)})
       .detach();
   CHECK(world.run_until(TimePoint(seconds(5))));
