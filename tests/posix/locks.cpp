@@ -190,6 +190,16 @@ void waiting_child() {
   waitpid(child, nullptr, 0);
 }
 
+// Like an idle scheduler of Erlang: a thread spins without any lock, and yields now and then.
+void spin_and_yield() {
+  std::thread([] {
+    for (int round = 0; round < 100'000; ++round) {
+      for (int spin = 0; spin < 10; ++spin) __builtin_ia32_pause();
+      std::this_thread::yield();
+    }
+  }).join();
+}
+
 sem_t stopped;
 
 void wait_for_signal() {
@@ -206,6 +216,7 @@ const std::map<std::string_view, void (*)()> deadlocks{
     {"idle pool", &idle_pool},
     {"waiting child", &waiting_child},
     {"wait for signal", &wait_for_signal},
+    {"spin and yield", &spin_and_yield},
 };
 
 }  // namespace

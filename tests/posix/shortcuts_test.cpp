@@ -38,6 +38,13 @@ TEST_CASE("the patch sites and preemption points of a file are searched only onc
   CHECK(shortcuts.known_code_points > 0);
 }
 
+TEST_CASE("a thread that spins without a lock is seldom single-stepped") {
+  shortcuts = {};
+  CHECK(run(PICCOLO_LOCKS, {"spin and yield"}).failure.empty());
+  CHECK(shortcuts.steps_of_turns > 0);
+  CHECK(shortcuts.steps_of_turns < 1000);
+}
+
 TEST_CASE("equal instructions are decoded only once") {
   const std::vector nops(100, std::byte{0x90});
   shortcuts = {};

@@ -18,6 +18,8 @@ struct ShortcutCounts {
   std::uint64_t watched_swaps = 0;  // that skipped unwritten pages
   std::uint64_t late_moves = 0;     // of mappings that stayed parked until a fault
   std::uint64_t padded_heaps = 0;
+  // The single steps of all turns of polling threads. Here the trick is to need few of them.
+  std::uint64_t steps_of_turns = 0;
 };
 
 inline constinit thread_local ShortcutCounts shortcuts;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "machine/debug_hooks.hpp"
+#include "machine/shortcuts.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
@@ -156,6 +157,7 @@ CpuStop Computation::run_turn(std::uint32_t number) {
   thread_.cpu.clock.steps_end = thread_.cpu.clock.step;
   std::size_t steps_left = slice_.steps_for_turns();
   const CpuStop stop = run_to_atomic(thread_.cpu, mix64(number) % atomics_max, steps_left);
+  shortcuts.steps_of_turns += slice_.steps_for_turns() - steps_left;
   slice_.end_turn(stop.reason == CpuStop::Reason::stepped, steps_left);
   if (stop.reason == CpuStop::Reason::stepped) {
     end_of_slice_ = GrowingPause::longest;
