@@ -80,7 +80,8 @@ void ProgramsExtension::test_checks(const sim::WorldDescription& world,
     control.build = [kind](sim::Simulation& sim) { build_programs(sim, kind); };
     return control;
   };
-  run_control(worlds(ControlKind::data_loss), scenario, options, totals);
+  if (!run_control(worlds(ControlKind::data_loss), scenario, options, totals))
+    note_unnoticed_loss(world, scenario, options, totals);
   find_blind_checks(worlds, scenario, options, totals);
 }
 

@@ -34,12 +34,19 @@ class LinkedChecks final : public sim::PrintedChecks {
       checks.add(static_cast<ProcessId>(each), Checks::Source::client);
     WorldNodes* const added = WorldNodes::of(simulation);
     if (checks.mode() == Checks::Mode::world) {
-      const auto& clients = simulation.keep<WorldClients>(simulation, checks, nodes);
+      World& world = simulation.world();
+      const auto has_result = [&clients = simulation.keep<WorldClients>(world, checks, nodes)] {
+        return clients.has_result();
+      };
+      if (world.process_count() > nodes) simulation.facts().have_clients_worked = has_result;
       // Not for worlds that only use released calls, because `--strict` would begin to fail them.
       if (added != nullptr) {
-        simulation.expect_in_some_run(
-            "no program printed a check, and no client exited with 0; `replay` shows what they did",
-            [&clients] { return clients.has_result(); });
+        simulation.facts().require(
+            {.complaint = "no program printed a check, and no client exited with 0; `replay` shows "
+                          "what they did",
+             .is_advisory = true,
+             .kind = sim::Requirement::Kind::check_is_printed},
+            has_result);
       }
     }
     if (added != nullptr) added->add_set_up(nodes, checks);
@@ -92,15 +99,14 @@ ProcessId add_final(sim::Simulation& simulation, posix::Executable program, Dura
       if (checks.must_repeat_final()) checks.recovery_timed_out();
     });
   });
-  const std::string invariant = "final succeeds";
-  simulation.facts().subjects[invariant] = process;
-  simulation.eventually(
-      invariant, within,
+  const std::string invariant = simulation.facts().await(
+      "final succeeds", within,
       [&exit_code, &checks] { return exit_code == 0 && !checks.must_repeat_final(); },
       [&exit_code] {
         return exit_code ? fmt::format("its last exit code was {}", *exit_code)
                          : std::string("it has not exited");
       });
+  simulation.facts().subjects[invariant] = process;
   return process;
 }
 

@@ -2,6 +2,7 @@ piccolo_test(campaign_tests
   SOURCES
     check_test.cpp
     child.cpp
+    controls_test.cpp
     crash_report_test.cpp
     early_end_test.cpp
     hang_test.cpp

@@ -53,6 +53,26 @@ class Once(ControlsTest):
                 self.is_sound(REDIS + client(command), **top)
 
 
+class DataLoss(ControlsTest):
+    NOTE = "note: no check failed in 3 control runs in which all nodes lost their data"
+    TEN = ("--seeds", "1..10", "--strict")
+
+    def test_a_check_that_notices_is_marked(self):
+        counter = client(f"while sleep 0.3; do n=$({DB} INCR n) && echo @agree id $n $(date +%s%N); done")
+        out = self.campaign(0, REDIS + counter, "; it fails if the data is destroyed", more=self.TEN)
+        self.assertNotIn("control", out)
+
+    def test_other_tests_get_a_note_that_can_be_replayed(self):
+        blind = REDIS + client(f"while sleep 0.3; do n=$({DB} PING) && echo @agree reply to $n; done")
+        self.campaign(0, blind, self.NOTE, " replay 1 --control data-loss ", more=self.TEN)
+        self.expect(0, ["replay", "1", "--control", "data-loss", "--faults", "none"], "control: all nodes restart")
+        self.expect(2, ["replay", "1", "--control", "dataloss"], "--control: `dataloss` is not valid")
+
+    def test_a_plain_test_suite_gets_none(self):
+        suite = REDIS + client(f"{DB} PING", "must_succeed = true")
+        self.assertNotIn("control", self.campaign(0, suite, more=self.TEN))
+
+
 class Same(ControlsTest):
     TWICE = "for replica in 1 2; do %s; done"
 

@@ -11,6 +11,7 @@
 #include "data_loss.hpp"
 #include "health/program_errors.hpp"
 #include "output/line_patterns.hpp"
+#include "search/controls.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
@@ -125,7 +126,7 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
        totals.runs, 0, seed, false});
 }
 
-void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
+bool run_control(const sim::WorldDescription& control, sim::Scenario scenario,
                  const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
   constexpr std::uint64_t runs_max = 3;
   std::vector<StoredDataCheck> checks = stored_data_checks(totals, scenario.programs.isolation);
@@ -137,13 +138,32 @@ void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
     // Something else has noticed the loss, such as a `final` that fails, or the run was cut short.
     if (result.failed > 0 || result.totals.runs_ended_by_known > 0 || result.totals.runs == 0 ||
         result.end != sim::CampaignEnd::all_seeds)
-      return;
+      return true;
   }
   for (const StoredDataCheck& each : checks) {
     if (each.has_passed && !detects_loss(each))
       totals.requirements.push_back(
           {blind_check_warning(each), totals.runs, 0, campaign.seeds.first, true});
   }
+  return !checks.empty();
+}
+
+// The cases of a test suite create their own data, so they need not notice that older data is gone.
+void note_unnoticed_loss(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                         const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
+  const sim::Programs& programs = scenario.programs;
+  const auto keeps_nothing = [](const sim::ProgramSection& each) {
+    return each.stateless || each.job;
+  };
+  const auto is_printed = [](const sim::RunTotals::Check& each) {
+    return find_check_row(each.name) != nullptr;
+  };
+  const bool is_only_suite =
+      std::ranges::all_of(programs.clients, &sim::ProgramSection::must_succeed) &&
+      std::ranges::none_of(totals.checks, is_printed);
+  if (is_only_suite || std::ranges::all_of(programs.nodes, keeps_nothing)) return;
+  sim::test_data_loss(world, scenario, campaign,
+                      {.runs_max = 3, .if_stateless = "set `stateless`", .is_note = true}, totals);
 }
 
 }  // namespace piccolo::programs

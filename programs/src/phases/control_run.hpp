@@ -25,7 +25,12 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
 // A check about stored data must fail when that data is destroyed.
 // `control` is the world of the campaign, with a `DataLoss`. Runs up to three seeds
 // without faults. Marks the checks of `totals` that fail there, and warns of those that pass.
-void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
+// Returns false if there is no such check.
+bool run_control(const sim::WorldDescription& control, sim::Scenario scenario,
                  const sim::CampaignOptions& campaign, sim::RunTotals& totals);
+
+// For a test without such a check: adds a note if nothing fails when all nodes lose their data.
+void note_unnoticed_loss(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                         const sim::CampaignOptions& campaign, sim::RunTotals& totals);
 
 }  // namespace piccolo::programs

@@ -28,22 +28,16 @@ DataLoss::DataLoss(sim::Simulation& simulation, const RunProcesses& processes, c
 void DataLoss::destroy() {
   simulation_.facts().excuse_all_from(world_.now());
   losses_.push_back(checks_.transactions().position());
-  for (const auto& [host, image] : images_) {
-    world_.power_off(host);
-    restore_image(world_, host, image);
-    world_.power_on(host);
-  }
-  for (const RunProcesses::Node& node : processes_.nodes) world_.start(node.run);
+  if (disks_) disks_->restart_nodes();
 }
 
 // The clients start when the setup ends.
 void DataLoss::process_started(ProcessId process) {
-  if (!images_.empty() || processes_.clients.empty() || process != processes_.clients.front().run)
-    return;
-  for (const RunProcesses::Node& node : processes_.nodes) {
-    const HostId host = world_.process_host(node.run);
-    if (!images_.contains(host)) images_[host] = take_image(world_, host);
-  }
+  if (disks_ || processes_.clients.empty() || process != processes_.clients.front().run) return;
+  std::vector<ProcessId> nodes;
+  nodes.reserve(processes_.nodes.size());
+  for (const RunProcesses::Node& node : processes_.nodes) nodes.push_back(node.run);
+  disks_.emplace(world_, nodes);
 }
 
 void DataLoss::program_wrote(ProcessId process, const ProgramLine& line) {

@@ -1,11 +1,11 @@
 #pragma once
 
-// Destroys the data of all nodes in a control run: they restart with the disks that they had when
-// the setup ended. So they keep their schema and can answer, but lack all that clients have
-// written.
+// Destroys the data of all nodes in a control run, at the moments at which the checks of stored
+// data must notice it: after some of the writes that `@call` reports, and before `final`.
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,8 +14,8 @@
 
 #include "checks/checks.hpp"
 #include "health/processes.hpp"
-#include "piccolo/net_sim/disk_image.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "run/disk_snapshot.hpp"
 
 namespace piccolo::programs {
 
@@ -51,7 +51,7 @@ class DataLoss final : public Observer {
   World& world_;
   const RunProcesses& processes_;
   const Checks& checks_;
-  std::map<HostId, DiskImage> images_;
+  std::optional<sim::DiskSnapshot> disks_;
   std::vector<InjectedFault> pauses_;                            // of the clients
   std::map<std::pair<ProcessId, std::string>, OpenCall> calls_;  // by client and ID
   std::vector<std::uint64_t> losses_;  // their positions in the history of transactions

@@ -3,8 +3,16 @@
 #include <algorithm>
 
 #include "run/world_extension.hpp"
+#include "search/controls.hpp"
 
 namespace piccolo::sim {
+
+void CommandExtension::test_checks(const WorldDescription& world, const Scenario& scenario,
+                                   const CampaignOptions& campaign, RunTotals& totals) const {
+  constexpr DataLossControl how{.runs_max = 10, .if_stateless = "unset `storage`"};
+  if (scenario.storage) test_data_loss(world, scenario, campaign, how, totals);
+  test_liveness(world, scenario, campaign, totals);
+}
 
 const CommandExtension& commands_of(const WorldDescription& world) {
   static const CommandExtension none;

@@ -1,6 +1,6 @@
 #pragma once
 
-// What a kind of world adds to the command line. The default adds nothing.
+// What a kind of world adds to the command line. The default is that of a C++ world.
 
 #include <map>
 #include <optional>
@@ -54,9 +54,10 @@ class CommandExtension {
 
   // Called between runs and their results. Adds the secrets in the files that they have read.
   virtual void add_secrets_of_inputs(const Scenario&) const {}
-  // Called after a campaign without failures. Adds to its totals whether its checks can fail.
-  virtual void test_checks(const WorldDescription&, const Scenario&, const CampaignOptions&,
-                           RunTotals&) const {}
+  // Called after a campaign without failures. Adds to its totals whether its checks can fail. The
+  // default has the control runs of a C++ world.
+  virtual void test_checks(const WorldDescription& world, const Scenario& scenario,
+                           const CampaignOptions& campaign, RunTotals& totals) const;
   // Called after a campaign in which every seed has failed. Returns lines for its summary.
   virtual std::string explain_failures(const WorldDescription&, const Scenario&,
                                        const CampaignOptions&) const {

@@ -64,7 +64,9 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   head.demanded = demanded_faults(*chosen.world, chosen.scenario);
   head.seeds = seeds;
   head.strict = strict;
-  head.has_optional_faults = policy_of(*chosen.world).runs_programs();
+  const bool runs_programs = policy_of(*chosen.world).runs_programs();
+  head.has_default_faults = !runs_programs && !chosen.has_chosen_faults;
+  head.has_optional_faults = runs_programs || head.has_default_faults;
   head.subject = subject_of(chosen);
   head.known = chosen.scenario.known;
   return head;

@@ -16,7 +16,9 @@
 #include "piccolo/sim/usage.hpp"
 #include "results/shell_word.hpp"
 #include "results/stored_flags.hpp"
+#include "run/control_run.hpp"
 #include "scenario/words.hpp"
+#include "search/controls.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -163,6 +165,16 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   return with_current_names(text);
 }
 
+void choose_control(const std::string& text, ChosenWorld& chosen) {
+  const auto found = find_name(text, control_names);
+  if (!found)
+    throw UsageError(
+        fmt::format("--control: `{}` is not valid; {}", one_line(text), found.error()));
+  const auto control = static_cast<Scenario::Control>(*found);
+  chosen.scenario = with_control(std::move(chosen.scenario), control);
+  chosen.flags += (chosen.flags.empty() ? "" : " ") + flags_of_control(*chosen.world, control);
+}
+
 std::string range_text(const Parameter& parameter) {
   Parameter low = parameter;
   Parameter high = parameter;
@@ -278,6 +290,16 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
   command.set_help_flag("-h,--help", "Print this help");
 }
 
+void add_control_flag(args::Command& command, WorldFlags& flags) {
+  const bool is_taken = command.get_option_no_throw(std::string(control_option)) != nullptr;
+  command
+      .add_option(std::string(is_taken ? other_control_option : control_option), flags.control,
+                  "Repeat a control run of a campaign: data-loss (all nodes lose their data) or "
+                  "nodes-down (they are killed for good)")
+      ->type_name("KIND")
+      ->default_str("none");
+}
+
 // A scenario that names no world is for that of --world, or the first.
 ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescription> worlds,
                         const std::string& prefix) {
@@ -288,7 +310,12 @@ ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescriptio
             .flags = {},
             .is_bundle = true};
   auto loaded = load_scenario(*flags.scenario, flags.world ? std::span(&named, 1) : worlds);
-  if (loaded) return ChosenWorld{loaded->world, std::move(loaded->scenario), {}};
+  if (loaded) {
+    return {.world = loaded->world,
+            .scenario = std::move(loaded->scenario),
+            .flags = {},
+            .has_chosen_faults = loaded->has_fault_kinds};
+  }
   if (const auto other = load_scenario(*flags.scenario, worlds)) {
     throw UsageError(one_line(
         fmt::format("--world: the scenario is for the world `{}`; omit --world or --scenario",
@@ -309,11 +336,13 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   protect_inputs(chosen);
   set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
+  chosen.has_chosen_faults |= flags.faults || chosen.scenario.listed;
   if (const auto complaint = complaint_about(*chosen.world, chosen.scenario)) {
     throw UsageError(one_line(*complaint));  // otherwise, a NUL would end the message
   }
   chosen.flags = flags_again(flags, chosen, worlds.size() > 1);
   if (flags.nearby) choose_nearby_run(*flags.nearby, chosen);
+  if (flags.control) choose_control(*flags.control, chosen);
   return chosen;
 }
 

@@ -37,7 +37,8 @@ struct WorldFlags {
   std::optional<std::string> recovery_timeout;
   std::optional<std::string> stop_timeout;
   std::optional<std::string> file_system;
-  std::optional<std::string> nearby;  // only for commands that take a repro file
+  std::optional<std::string> nearby;   // only for commands that take a repro file
+  std::optional<std::string> control;  // only for `replay` and `debug`
   ExtensionFlags of_extensions;
 };
 
@@ -47,6 +48,8 @@ void add_world_choice_flags(args::Command& command, WorldFlags& flags,
 // All of them.
 void add_world_flags(args::Command& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds);
+// For the commands that show one run. Call it after `add_world_flags`.
+void add_control_flag(args::Command& command, WorldFlags& flags);
 // The name for a renamed option: `old_name` if one of the worlds has a parameter `name`.
 std::string unless_parameter(const std::string& name, const std::string& old_name,
                              std::span<const WorldDescription> worlds);
@@ -62,6 +65,7 @@ struct ChosenWorld {
   std::optional<std::string> file = {};  // that was read: piccolo.toml, or that of --config
   bool is_bundle = false;
   ExtensionFlags of_extensions = {};
+  bool has_chosen_faults = false;  // an option or a file has set the kinds of faults
 };
 
 // Only the file of `flags.scenario`, which can be a bundle. Throws UsageError.

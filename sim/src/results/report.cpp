@@ -346,7 +346,8 @@ std::string tell_remarks(const CampaignHead& head, const RunTotals& totals) {
   constexpr std::size_t remarks_shown = 8;
   std::set<std::string> lines;  // sorted, because their order depends on the shards
   for (const RunWarning& each : totals.warnings) {
-    if (each.is_remark) lines.insert(each.text);
+    if (!each.is_remark) continue;
+    lines.insert(each.kind == RunWarning::Kind::control ? control_text(head, each) : each.text);
   }
   std::string text;
   std::size_t shown = 0;
@@ -359,8 +360,17 @@ std::string tell_remarks(const CampaignHead& head, const RunTotals& totals) {
   return text;
 }
 
+std::string without_faults_flag(const std::string& flags) {
+  std::string words = " " + flags;
+  constexpr std::string_view flag = " --faults ";
+  if (const std::size_t at = words.rfind(flag); at != std::string::npos)
+    words.erase(at, words.find(' ', at + flag.size()) - at);
+  return words.erase(0, 1);
+}
+
 // Ten times as many seeds, after those that have passed. A time budget can leave the rest unused.
-std::string more_seeds_command(const CampaignHead& head, std::uint64_t passed) {
+std::string more_seeds_command(CampaignHead head, std::uint64_t passed) {
+  if (head.has_default_faults) head.flags = without_faults_flag(head.flags);
   const std::uint64_t count = std::min<std::uint64_t>(passed, UINT32_MAX / 10) * 10;
   const std::uint64_t end = std::min(head.seeds.last, head.seeds.first + passed - 1);
   const std::uint64_t last = end > UINT64_MAX - count ? 0 : end;
@@ -403,6 +413,11 @@ std::string choices_text(std::string_view lines, std::string_view indent) {
 
 std::string replay_command(const CampaignHead& head, std::uint64_t seed) {
   return command_with(head, fmt::format("replay {}", seed));
+}
+
+std::string control_text(const CampaignHead& head, const RunWarning& warning) {
+  const std::string words = fmt::format("replay {} {}", warning.seed.value_or(0), warning.pattern);
+  return fmt::format("{}\n  replay: {}", warning.text, command_with(head, words));
 }
 
 std::string known_text(const CampaignHead& head, const KnownCount& known, std::uint64_t runs) {

@@ -37,12 +37,15 @@ struct CampaignHead {
   FaultSet demanded;  // see `demanded_faults`
   SeedRange seeds;
   Shard shard;
-  bool strict = false;  // all enabled faults must have an effect, all `sometimes` must be seen
+  bool strict = false;  // the chosen faults must have an effect, all `sometimes` must be seen
   bool has_optional_faults = false;     // the kinds of `all` need not have an effect
   std::vector<std::string> known = {};  // the patterns of the scenario; not in logs
   bool stands_alone = false;            // a shard that no `merge` can follow
   std::string subject =
       {};  // its file or scenario, which tells it from other campaigns of the world
+  // It is a C++ world with its default faults, so `strict` does not require an effect of each.
+  // `flags` names them, but typing them would make them the user's choice.
+  bool has_default_faults = false;
   // The rest only changes the text, and is not in logs.
   bool is_in_test = false;    // each failure has its `shrink` command, and there is no next command
   bool verbose = false;       // with statistics, expected errors, and lists at full length
@@ -95,6 +98,8 @@ std::string json_of_run(const CampaignHead& head, const RunResult& run,
 std::string choices_text(std::string_view lines, std::string_view indent = {});
 
 std::string replay_command(const CampaignHead& head, std::uint64_t seed);
+// The text of a warning about a control run, and a second line with the command that replays it.
+std::string control_text(const CampaignHead& head, const RunWarning& warning);
 // Two lines about a pattern that has matched in some of the `runs`.
 std::string known_text(const CampaignHead& head, const KnownCount& known, std::uint64_t runs);
 

@@ -106,6 +106,7 @@ Json json_of_head(const CampaignHead& head) {
             {"shards", head.shard.count},
             {"strict", head.strict}};
   if (head.has_optional_faults) json["optional_faults"] = true;
+  if (head.has_default_faults) json["default_faults"] = true;
   return json;
 }
 
@@ -287,6 +288,7 @@ CampaignHead head_in(const Json& json) {
   head.faults = fault_set_in(json.at("kinds_of_faults"));
   head.demanded = fault_set_in(json.at("demanded_faults"));
   head.has_optional_faults = json.value("optional_faults", false);
+  head.has_default_faults = json.value("default_faults", false);
   json.at("first_seed").get_to(head.seeds.first);
   json.at("last_seed").get_to(head.seeds.last);
   json.at("shards").get_to(head.shard.count);
@@ -303,25 +305,30 @@ Json json_of_totals(const RunTotals& totals) {
   for (const SiteCount& site : totals.sites) {
     sites[site.site] = {{"passed", site.passed}, {"fired", site.fired}};
   }
-  return {{"seeds", totals.runs},
-          {"events", totals.events},
-          {"virtual_ns", totals.virtual_time.count()},
-          {"counters", counts_by_name(totals.counters)},
-          {"sometimes", counts_by_name(totals.sometimes)},
-          {"depth", json_of_depth(totals.depth)},
-          {"checks", json_of_checks(totals.checks)},
-          {"requirements", json_of_requirements(totals.requirements)},
-          {"buggify", sites},
-          {"faults", json_of_faults(totals.faults)},
-          {"warnings", json_of_warnings(totals.warnings)},
-          {"error_lines", json_of_error_lines(totals.error_lines)},
-          {"excused", json_of_error_lines(totals.excused)},
-          {"exits", json_of_error_lines(totals.exits)},
-          {"cases", json_of_cases(totals.cases)},
-          {"families", json_of_families(totals.families)},
-          {"attempts", json_of_attempts(totals.attempts)},
-          {"known", json_of_known(totals)},
-          {"fingerprint", hex(totals.fingerprint)}};
+  Json json{{"seeds", totals.runs},
+            {"events", totals.events},
+            {"virtual_ns", totals.virtual_time.count()},
+            {"counters", counts_by_name(totals.counters)},
+            {"sometimes", counts_by_name(totals.sometimes)},
+            {"depth", json_of_depth(totals.depth)},
+            {"checks", json_of_checks(totals.checks)},
+            {"requirements", json_of_requirements(totals.requirements)},
+            {"buggify", sites},
+            {"faults", json_of_faults(totals.faults)},
+            {"warnings", json_of_warnings(totals.warnings)},
+            {"error_lines", json_of_error_lines(totals.error_lines)},
+            {"excused", json_of_error_lines(totals.excused)},
+            {"exits", json_of_error_lines(totals.exits)},
+            {"cases", json_of_cases(totals.cases)},
+            {"families", json_of_families(totals.families)},
+            {"attempts", json_of_attempts(totals.attempts)},
+            {"known", json_of_known(totals)},
+            {"fingerprint", hex(totals.fingerprint)}};
+  if (totals.runs_with_connection + totals.runs_without_connection > 0) {
+    json["connections"] = {{"seeds_with", totals.runs_with_connection},
+                           {"seeds_without", totals.runs_without_connection}};
+  }
+  return json;
 }
 
 RunTotals totals_in(const Json& json) {
@@ -339,6 +346,10 @@ RunTotals totals_in(const Json& json) {
   }
   totals.faults = faults_in(json.at("faults"));
   totals.warnings = warnings_in(json.at("warnings"));
+  if (const auto connections = json.find("connections"); connections != json.end()) {
+    connections->at("seeds_with").get_to(totals.runs_with_connection);
+    connections->at("seeds_without").get_to(totals.runs_without_connection);
+  }
   totals.error_lines = error_lines_in(json.value("error_lines", Json::array()));
   totals.excused = error_lines_in(json.value("excused", Json::array()));
   totals.exits = error_lines_in(json.value("exits", Json::array()));

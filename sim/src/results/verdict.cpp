@@ -12,6 +12,7 @@
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/client_connections.hpp"
 #include "run/failure.hpp"
 #include "run/known_failures.hpp"
 
@@ -143,10 +144,11 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
       continue;
     // A program that never reads the wall clock has passed that test.
     if (kind == FaultKind::clock_step && !demanded) continue;
+    const bool is_chosen = demanded || !head.has_default_faults;
     if (demanded && has_quiet_periods) {
       to.push_back(shortfall_of(kind, totals, head.strict));
       to.back().text += "; the tests have stopped the faults, so let them do that less often";
-    } else if (head.strict || (demanded && is_whole(report))) {
+    } else if ((head.strict && is_chosen) || (demanded && is_whole(report))) {
       to.push_back(shortfall_of(kind, totals, true));
     } else if (demanded || report.result.planned > 0) {
       // A single run rarely uses all random kinds, so there is no warning about them.
@@ -193,6 +195,8 @@ void add_unmet_requirements(const Report& report, std::vector<Shortfall>& to) {
     to.push_back({each.complaint, std::move(text),
                   report.head.strict || (is_whole(report) && !each.is_advisory)});
   }
+  if (totals.runs_without_connection > 0 && totals.runs_with_connection == 0)
+    to.push_back({"a client connects", std::string(no_connection_complaint)});
 }
 
 void add_wrong_answers(const Report& report, std::vector<Shortfall>& to) {
@@ -274,6 +278,10 @@ void add_warnings(const Report& report, std::vector<Shortfall>& to) {
   std::size_t seeded = 0;
   for (const auto& [seed, each] : by_seed) {
     if (each.is_remark) continue;
+    if (each.kind == RunWarning::Kind::control) {
+      to.push_back({each.text, control_text(report.head, each)});
+      continue;
+    }
     const bool limits_strict = report.head.strict && each.kind == RunWarning::Kind::guard_off;
     if (each.is_expected && !limits_strict) continue;
     const bool fails = each.is_refusal && report.head.strict;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <span>
 #include <string_view>
 
 #include "piccolo/config/printable.hpp"
@@ -13,18 +14,20 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 // In the order of their enums. The first is the default, which is not written.
-using KindNames = std::array<std::string_view, 3>;
-constexpr KindNames warning_kinds{"", "guard_off", "refuted_known"};
-constexpr KindNames requirement_kinds{"", "client_succeeds", "request_succeeds"};
+using KindNames = std::span<const std::string_view>;
+constexpr std::array<std::string_view, 4> warning_kinds{"", "guard_off", "refuted_known",
+                                                        "control"};
+constexpr std::array<std::string_view, 4> requirement_kinds{"", "client_succeeds",
+                                                            "request_succeeds", "check_is_printed"};
 
 template <class Kind>
-void write_kind(Json& to, Kind kind, const KindNames& names) {
-  if (kind != Kind::other) to["kind"] = names.at(static_cast<std::size_t>(kind));
+void write_kind(Json& to, Kind kind, KindNames names) {
+  if (kind != Kind::other) to["kind"] = names[static_cast<std::size_t>(kind)];
 }
 
 template <class Kind>
-Kind kind_in(const Json& json, const KindNames& names) {
-  const auto* const found = std::ranges::find(names, json.value("kind", ""));
+Kind kind_in(const Json& json, KindNames names) {
+  const auto found = std::ranges::find(names, json.value("kind", ""));
   return found == names.end() ? Kind::other : static_cast<Kind>(found - names.begin());
 }
 
@@ -92,6 +95,8 @@ std::vector<RunWarning> warnings_in(const Json& list) {
                         each.at("only_if_always").get<bool>()});
     warnings.back().kind = kind_in<RunWarning::Kind>(each, warning_kinds);
     warnings.back().pattern = each.value("pattern", "");
+    if (warnings.back().kind == RunWarning::Kind::control)
+      warnings.back().pattern = one_line(warnings.back().pattern);
     if (!each.contains("kind")) migrate_kind(warnings.back());
     warnings.back().is_refusal = each.value("not_simulated", false);
     warnings.back().is_expected = each.value("expected", false);

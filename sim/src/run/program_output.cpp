@@ -223,12 +223,14 @@ std::vector<TimedLine> ProgramOutput::lines_of_nodes(TimePoint from, TimePoint u
   return {found.end() - std::min(shown_max, std::ssize(found)), found.end()};
 }
 
-std::vector<RunWarning> ProgramOutput::warnings(const World& world, std::uint64_t seed) const {
+std::vector<RunWarning> ProgramOutput::warnings(const World& world, std::uint64_t seed,
+                                                const std::set<ProcessId>& judged) const {
   std::vector<RunWarning> all;
   for (const auto& [process, program] : programs_) {
     for (const auto& [code, warning] : program.errors) {
       all.push_back(warning);
-      all.back().is_expected = clients_.contains(process) || world.failure().has_value();
+      all.back().is_expected =
+          clients_.contains(process) || judged.contains(process) || world.failure().has_value();
     }
     for (const std::string& limit : program.limits)
       all.push_back({.text = world.process_name(process) + ": " + limit, .runs = 1, .seed = seed});

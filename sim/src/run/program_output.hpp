@@ -59,7 +59,9 @@ class ProgramOutput {
   // that were reached, as they may be the cause. Probes only matter for programs that fail.
   Failure::Section refusals(const World& world, ProcessId subject) const;
   // One for each program and exit code other than 0, and for each call that it was refused.
-  std::vector<RunWarning> warnings(const World& world, std::uint64_t seed) const;
+  // The exits of the programs in `judged` count as expected.
+  std::vector<RunWarning> warnings(const World& world, std::uint64_t seed,
+                                   const std::set<ProcessId>& judged) const;
   std::vector<std::string> files() const { return {files_.begin(), files_.end()}; }
 
  private:

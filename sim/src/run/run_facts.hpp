@@ -15,6 +15,8 @@
 
 namespace piccolo::detail {
 
+inline constexpr Duration default_recovery_timeout = std::chrono::minutes(1);
+
 struct BegunFault {
   FaultKind kind = FaultKind::refuse;
   std::string line;  // without its time
@@ -57,6 +59,14 @@ struct RunFacts {
   // As `Simulation::require_in_some_run`, for a requirement with a kind.
   std::function<void(sim::Requirement, std::function<bool()> is_met)> require;
   std::function<void(sim::RunWarning)> warn;
+  // As `Simulation::eventually`, for a check of Piccolo that the world has not declared. Its name
+  // gets a suffix if the world has a check of that name. Returns the name.
+  std::function<std::string(std::string name, Duration within, std::function<bool()> comes_true,
+                            std::function<std::string()> state)>
+      await;
+  // `Scenario::recovery_timeout`, or its default. A world that asks for the whole scenario is taken
+  // to depend on the planned faults, so its runs cannot share checkpoints.
+  Duration recovery_timeout{0};
   // Whether `Simulation::violated` would let the run go on. If so, the failure counts as known.
   std::function<bool(std::string_view invariant, const std::string& detail)> is_known;
   // For `Scenario::passes`: ends the fault phase after the current event.
@@ -79,6 +89,8 @@ struct RunFacts {
   // Those of the clients that have declared their outages.
   std::set<HostId> hosts_of_tests;
   bool lists_requests = false;
+  // The world warns about the exits of these programs itself.
+  std::set<ProcessId> judged_exits;
   // As in `RunTotals`:
   std::vector<sim::RunTotals::ErrorLine> excused;
   std::vector<sim::RunTotals::ErrorLine> exits;
@@ -88,8 +100,9 @@ struct RunFacts {
 
   // ---- set by the world, and called after the run ----
 
-  // Adds the requirements for which only the whole run shows whether they apply.
-  std::function<void()> add_requirements;
+  // Whether the clients have shown in some other way than by a connection that they work. If this
+  // is set, a campaign in which no client does either is not tested; otherwise it only warns.
+  std::function<bool()> have_clients_worked;
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;
   std::function<Timeout()> explain_timeout;
   std::function<std::vector<RunMarks::Loss>()> destroyed_messages;

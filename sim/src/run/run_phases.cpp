@@ -12,6 +12,7 @@
 #include "faults/late_faults.hpp"
 #include "faults/themes.hpp"
 #include "piccolo/core/frame_pool.hpp"
+#include "run/control_run.hpp"
 #include "run/core_liveness.hpp"
 #include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
@@ -71,6 +72,7 @@ class Run final : PausedRun {
     if (sim_.facts.lists_requests) sim_.activity.list_requests_in(sim_.facts.requests);
     if (sim_.set_up && !set_up()) return false;
     sim_.phase = RunPhase::faults;
+    if (sim_.scenario.control != Scenario::Control::none) add_control();
     for (const ProcessId process : sim_.processes) world_.start(process);
     if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
     sim_.activity.report_to(
@@ -85,6 +87,12 @@ class Run final : PausedRun {
     if (!wait_for_work()) return false;
     draft_plan();
     return true;
+  }
+
+  void add_control() {
+    std::vector<ProcessId> nodes = sim_.processes;
+    std::erase_if(nodes, [this](ProcessId each) { return sim_.output.is_client(each); });
+    sim_.face.keep<ControlRun>(sim_.face, sim_.scenario.control, std::move(nodes), scene_.duration);
   }
 
   void draft_plan() {

@@ -215,6 +215,7 @@ void RunTotals::add(const RunTotals& other) {
     check.evaluations += other.checks[index].evaluations;
     check.during_faults += other.checks[index].during_faults;
     check.detects_loss = check.detects_loss || other.checks[index].detects_loss;
+    check.is_eventually = check.is_eventually || other.checks[index].is_eventually;
   }
   for (std::size_t index = 0; index < other.sites.size(); ++index) {
     SiteCount& site = entry(sites, index, &SiteCount::site, other.sites[index].site);
@@ -227,6 +228,8 @@ void RunTotals::add(const RunTotals& other) {
   add_error_lines(exits, other.exits);
   add_cases(cases, other.cases);
   families |= other.families;
+  runs_with_connection += other.runs_with_connection;
+  runs_without_connection += other.runs_without_connection;
   add_attempts(attempts, other.attempts);
   add_observations(observations, other.observations);
   fingerprint += other.fingerprint;

@@ -103,7 +103,6 @@ void Simulation::Impl::watch(const Fault& fault, TimePoint until) {
 void Simulation::Impl::record(const Fault& fault, TimePoint until) {
   const auto watched = piccolo::detail::FaultEffects::of(*the_world).latest(fault.kind);
   begun_faults_.began(fault, watched, until);
-  if (!policy.runs_programs()) return;
   const bool is_of_link = watched->hosts.size() == 2 && has_value(fault, "{end}");
   facts.faults.push_back({fault.kind, describe(fault, scene()), the_world->now(), until,
                           watched->hosts, is_of_link, is_of_all_links(fault), watched});
@@ -127,7 +126,7 @@ void Simulation::Impl::note_clock_fault(const Fault& fault, bool has_ended) {
 void Simulation::Impl::set_clocks_right() {
   for (const auto& [host, error] : std::exchange(clock_errors_, {})) {
     piccolo::detail::FaultEffects::correct_clock(*the_world, host, error);
-    if (!policy.runs_programs() && !is_logging()) continue;
+    if (!policy.runs_programs() && !output.has_programs() && !is_logging()) continue;
     const std::string line =
         fmt::format("the wall clock of {} is set right", the_world->host_name(host));
     note(line);

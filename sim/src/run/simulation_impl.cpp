@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <functional>
 #include <iterator>
 #include <new>
 
@@ -65,6 +66,9 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
     evidence.require_in_some_run(std::move(requirement), std::move(is_met));
   };
   facts.warn = [this](RunWarning warning) { evidence.warn(std::move(warning)); };
+  facts.await = std::bind_front(&Impl::await, this);
+  facts.recovery_timeout =
+      scenario.recovery_timeout.value_or(piccolo::detail::default_recovery_timeout);
   facts.is_known = [this](std::string_view invariant, const std::string& detail) {
     return continues_after(source_of_check(invariant), invariant, detail);
   };
@@ -102,6 +106,7 @@ std::optional<std::string> Simulation::Impl::build() {
   call_build();
   if (refusal) return refusal;
   world();
+  watch_clients();
   printed_checks().attach(face, nodes);
   cast_trusted_nodes();
   trap.on_first = [this] { fail_assertion(); };
@@ -326,6 +331,14 @@ void Simulation::Impl::claim_name(const std::string& name) {
   PICCOLO_ASSERT(names.insert(name).second, "two invariants have the same name");
 }
 
+std::string Simulation::Impl::await(std::string name, Duration within, Condition comes_true,
+                                    State state) {
+  if (names.contains(name)) name += " (built in)";
+  face.eventually(name, within, std::move(comes_true), std::move(state));
+  eventuals.back().is_declared = false;
+  return name;
+}
+
 std::string Simulation::Impl::tell(const State& state) {
   try {
     return state ? state() : std::string();
@@ -431,6 +444,7 @@ void Simulation::Impl::settled() {
     return;
   }
   check_invariants();
+  if (connections_) connections_->settled();
   if (phase == RunPhase::setup && set_up->is_done()) interrupt();
   for (Sometimes& possibility : possibilities) {
     if (possibility.seen || !possibility.condition ||

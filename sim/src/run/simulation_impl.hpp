@@ -20,6 +20,7 @@
 #include "piccolo/sim/simulation.hpp"
 #include "run/address_hints.hpp"
 #include "run/clean_restarts.hpp"
+#include "run/client_connections.hpp"
 #include "run/error_lines.hpp"
 #include "run/failover_meter.hpp"
 #include "run/fault_history.hpp"
@@ -133,6 +134,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
     Condition condition;
     State state;
     bool met = false;
+    bool is_declared = true;  // by the world, and not by `RunFacts::await`
   };
   struct Sometimes {
     std::string name;
@@ -157,20 +159,16 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
 
   void process_started(ProcessId process) override;
   void process_ended(ProcessId process, bool killed) override;
-  void connecting(ProcessId, const Endpoint&) override { used_network_ = true; }
-  void listening(ProcessId process, const Endpoint& local) override {
-    addresses_.listening(process, local);
-  }
-  void connect_failed(ProcessId, const Endpoint& remote, const std::error_code&) override {
-    addresses_.connect_failed(remote);
-  }
-  void name_unknown(ProcessId process, std::string_view name) override {
-    addresses_.name_unknown(process, name);
-  }
-  void datagram_sent(ProcessId, const Endpoint&, const Endpoint&,
-                     std::span<const std::byte>) override {
-    used_network_ = true;
-  }
+  void connecting(ProcessId process, const Endpoint& remote) override;
+  void listening(ProcessId process, const Endpoint& local) override;
+  void connect_failed(ProcessId process, const Endpoint& remote, const std::error_code&) override;
+  void name_unknown(ProcessId process, std::string_view name) override;
+  void connected(const StreamEnd& end) override;
+  void accepted(const StreamEnd& end) override;
+  void datagram_sent(ProcessId process, const Endpoint&, const Endpoint& to,
+                     std::span<const std::byte>) override;
+  void datagram_received(ProcessId, const Endpoint& from, const Endpoint&,
+                         std::span<const std::byte>) override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
   void disk_lost(ProcessId, std::string_view what) override {
     begun_faults_.lost(what, the_world->now());
@@ -275,6 +273,10 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
 
  private:
   void call_build();
+  std::string await(std::string name, Duration within, Condition comes_true, State state);
+  void watch_clients();
+  void count_connection(RunTotals& totals);
+  void mark_check_that_noticed_loss(RunResult& result) const;
   void cast_trusted_nodes();
   void interrupt();
   void watch(const Fault& fault, TimePoint until);
@@ -303,6 +305,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
 
   std::map<HostId, Duration> clock_errors_;
   AddressHints addresses_;
+  std::optional<ClientConnections> connections_;  // only in a C++ world
   ErrorLines error_lines_;
   FaultHistory begun_faults_;
   TimePoint calm_from_;            // when the last fault ends, without those of all links

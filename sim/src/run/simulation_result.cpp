@@ -9,6 +9,7 @@
 
 #include "run/check_names.hpp"
 #include "run/failure_words.hpp"
+#include "run/printed_checks.hpp"
 #include "run/replica_groups.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_phases.hpp"
@@ -39,8 +40,8 @@ Failure::Section published_states(const World& world) {
 }  // namespace
 
 RunTotals Simulation::Impl::measure() {
-  if (facts.add_requirements) facts.add_requirements();
   RunTotals totals;
+  count_connection(totals);
   evidence.add_to(totals, seed, [this](std::string_view source, std::string_view name) {
     fail_or_rethrow(source, name);
   });
@@ -74,7 +75,8 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   for (const auto& [site, count] : the_world->probe_counts()) {
     totals.sites.push_back({site, count.passed, count.fired});
   }
-  std::ranges::move(output.warnings(*the_world, seed), std::back_inserter(totals.warnings));
+  std::ranges::move(output.warnings(*the_world, seed, facts.judged_exits),
+                    std::back_inserter(totals.warnings));
   for (RunWarning& each : totals.warnings)
     each.is_expected |= each.exits > 0 && policy.runs_programs();
   guard.add_warnings(*the_world, seed, totals.warnings);
@@ -103,8 +105,22 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   if (facts.destroyed_messages && (result.violation || is_logging()))
     result.marks.losses = facts.destroyed_messages();
   if (!result.violation) return result;
+  if (scenario.control == Scenario::Control::data_loss) mark_check_that_noticed_loss(result);
   add_evidence(result);
   return result;
+}
+
+// A crash or a check of Piccolo says nothing about the checks of the world.
+void Simulation::Impl::mark_check_that_noticed_loss(RunResult& result) const {
+  const std::string& failed = result.violation->invariant;
+  const auto is_built_in = [&failed](const Eventually& each) {
+    return each.name == failed && !each.is_declared;
+  };
+  if (!is_from(*result.violation, Failure::Origin::check) ||
+      std::ranges::any_of(eventuals, is_built_in))
+    return;
+  for (RunTotals::Check& each : result.totals.checks)
+    each.detects_loss = each.name == failed || printed_checks().has_name(each.name, failed);
 }
 
 // For a run that has failed.
@@ -140,8 +156,10 @@ void Simulation::Impl::count_invariants(RunTotals& totals) const {
   for (const Invariant& each : invariants)
     totals.checks.push_back({each.name, evaluations_, evaluations_during_faults_});
   for (const Eventually& each : eventuals) {
-    if (!verdict.is_precondition(each.name) && !uncounted.contains(each.name))
-      totals.checks.push_back({each.name, phase >= RunPhase::recovery ? 1U : 0U});
+    if (verdict.is_precondition(each.name) || uncounted.contains(each.name)) continue;
+    totals.checks.push_back({.name = each.name,
+                             .evaluations = phase >= RunPhase::recovery ? 1U : 0U,
+                             .is_eventually = each.is_declared});
   }
 }
 

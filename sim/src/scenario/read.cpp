@@ -399,7 +399,9 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   read_root(*root, world, scenario, reading);
   if (world != nullptr) format_of(*world).finish_reading(*root, source_name, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));
-  return LoadedScenario{world, std::move(scenario)};
+  const TomlValue* const faults = root->find("faults");
+  return LoadedScenario{world, std::move(scenario),
+                        faults != nullptr && faults->find("kinds") != nullptr};
 }
 
 std::vector<ScenarioKey> scenario_keys() {

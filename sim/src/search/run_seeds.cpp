@@ -91,7 +91,8 @@ class Campaign {
       runner_.stop();
     }
     if (examined_.size() < extras_.explained_groups) repeat(run);
-    if (run.is_precondition) run_without_faults(run);
+    if (run.is_precondition && scenario_.control == Scenario::Control::none)
+      run_without_faults(run);
     examined_.insert(signature(*run.violation));
   }
 
@@ -203,6 +204,7 @@ CampaignResult run_seeds(const WorldDescription& world, const Scenario& scenario
     os::use_tree(
         std::make_shared<os::FrozenTree>(os::current_tree(), os::FrozenTree::Contents::copied));
   CampaignResult result = Campaign(world, scenario, options, extras).run();
+  if (scenario.control != Scenario::Control::none) return result;  // it is meant to fail
   for (const FailureGroup& group : result.groups) fail_test_for(group.examples.front());
   return result;
 }

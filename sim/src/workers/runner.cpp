@@ -273,7 +273,7 @@ void Runner::take(Worker& worker, ReplyMessage message) {
   worker.runs.pop_front();
   ahead_.learn(message.took);
   early_exits_ = 0;
-  forward_errors(message.errors);
+  if (subject_.scenario.control == Scenario::Control::none) forward_errors(message.errors);
   if (run.crash) return finish_crashed(run);
   run.reply = std::move(message.reply);
   run.reply.error = exception_in(message);

@@ -64,7 +64,7 @@ class Runner {
   void add(RunRequest request, Receiver receiver, std::uint64_t family = 0);
 
   // Calls the receivers of the runs that have ended, in any order. If there are none, waits for
-  // one, at most for a tick. Forwards the standard error of the runs.
+  // one, at most for a tick. Forwards the standard error of the runs, except that of control runs.
   void wait();
   // Whether all receivers were called.
   bool idle() const noexcept;

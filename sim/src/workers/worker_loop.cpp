@@ -242,8 +242,11 @@ class Worker {
 
 }  // namespace
 
+// What the world prints in a control run would look like a bug, so the runner drops it together
+// with the standard error.
 void worker_loop(const RunSubject& subject, const CheckpointLimits& limits, int socket,
                  WorkerRecord& record, RunWatch& watch) {
+  if (subject.scenario.control != Scenario::Control::none) dup2(STDERR_FILENO, STDOUT_FILENO);
   Worker(subject, limits, socket, record, watch).work();
 }
 

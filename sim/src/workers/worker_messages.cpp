@@ -222,6 +222,7 @@ void pass_totals(auto& way, auto& totals) {
     way(check.evaluations);
     way(check.during_faults);
     way(check.detects_loss);
+    way(check.is_eventually);
   }
   size_of(way, totals.sites);
   for (auto& site : totals.sites) {
@@ -235,6 +236,8 @@ void pass_totals(auto& way, auto& totals) {
   pass_error_lines(way, totals.exits);
   pass_cases(way, totals.cases);
   way(totals.families);
+  way(totals.runs_with_connection);
+  way(totals.runs_without_connection);
   pass_attempts(way, totals.attempts);
   pass_observations(way, totals.observations);
   way(totals.fingerprint);

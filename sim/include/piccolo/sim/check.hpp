@@ -55,6 +55,7 @@ class CheckSeeds {
 // The verdict and the report of `sim::check`.
 // If a campaign has not passed and nothing but `<<` was called on its result, the last copy of the
 // result fails the running test. Outside of a test, it prints the report and ends the program.
+// If the campaign has passed and nobody has read its report, the last copy prints its warnings.
 class [[nodiscard]] CheckResult {
  public:
   CheckResult(int exit_code, std::string report);

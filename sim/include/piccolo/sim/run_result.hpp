@@ -59,8 +59,13 @@ struct NamedCount {
 // Something that at least one run of a campaign must have tested.
 // See `Simulation::require_in_some_run`.
 struct Requirement {
-  // Faults can keep the last two from being met, so a run without faults has the last word.
-  enum class Kind : std::uint8_t { other, client_succeeds, request_succeeds };
+  enum class Kind : std::uint8_t {
+    other,
+    // Faults can keep these two from being met, so a run without faults has the last word.
+    client_succeeds,
+    request_succeeds,
+    check_is_printed,  // a client that only prints `@fail` meets it in a control run
+  };
 
   std::string complaint;
   std::uint64_t runs = 0;    // that had it
@@ -92,6 +97,7 @@ struct RunWarning {
     other,
     guard_off,      // real system calls of nodes cannot be noticed; shown with `--strict`
     refuted_known,  // a failure matches `pattern`, but does not need its faults
+    control,        // a control run has passed; `seed` and the options in `pattern` replay it
   };
 
   std::string text;        // one line; that of a real system call has more, with its stack
@@ -156,6 +162,7 @@ struct RunTotals {
     std::uint64_t evaluations = 0;
     std::uint64_t during_faults = 0;  // of these
     bool detects_loss = false;        // it failed in a control run that destroyed the data
+    bool is_eventually = false;       // the world has declared it with `eventually`; not in logs
     bool operator==(const Check&) const = default;
   };
   // The lines of existing nodes that mention an error, and only differ in numbers and punctuation.
@@ -226,6 +233,10 @@ struct RunTotals {
   // The errors with which nodes and clients have exited by themselves, like `error_lines`.
   std::vector<ErrorLine> exits = {};
   std::vector<Case> cases = {};  // sorted by client, class and name; at most the first 20,000
+  // The runs of a C++ world in which a client has connected, and those in which the clients have
+  // tried in vain although no fault prevented it. Both stay 0 if that is a `Requirement`.
+  std::uint64_t runs_with_connection = 0;
+  std::uint64_t runs_without_connection = 0;
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

@@ -74,6 +74,13 @@ struct Scenario {
     bool operator==(const Branch&) const = default;
   };
 
+  // A control run does so much harm to the nodes that the checks of a sound test fail.
+  enum class Control : std::uint8_t {
+    none,
+    data_loss,   // halfway through the fault phase, all nodes restart without their data
+    nodes_down,  // after a fifth of the fault phase, all nodes are killed for good
+  };
+
   // The defaults of the world.
   explicit Scenario(const WorldDescription& world)
       : parameters(world.parameters), faults(world.faults), storage(world.storage) {}
@@ -130,6 +137,7 @@ struct Scenario {
   std::uint32_t passes = 0;
   // For Piccolo's own components, and not in files. If it is set, half of the seeds are paced.
   std::shared_ptr<const piccolo::detail::SuitePass> measured_pass = nullptr;
+  Control control = Control::none;  // for Piccolo's own components, and not in files
 
   bool operator==(const Scenario&) const = default;
 };

@@ -39,6 +39,7 @@ struct CheckResult::Outcome {
   int exit_code;
   std::string report;
   bool was_read = false;
+  bool was_report_read = false;
 };
 
 namespace {
@@ -125,6 +126,16 @@ void print_commands(const std::string& report) {
   }
 }
 
+// Each warning with its indented lines.
+void print_warnings(const std::string& report) {
+  std::istringstream lines(report);
+  bool is_in_warning = false;
+  for (std::string line; std::getline(lines, line);) {
+    is_in_warning = line.starts_with("warning: ") || (is_in_warning && line.starts_with(' '));
+    if (is_in_warning) static_cast<void>(std::fputs((line + "\n").c_str(), stderr));
+  }
+}
+
 bool is_catch2(const RunningTest* test) {
   return test != nullptr && test->framework == RunningTest::Framework::catch2;
 }
@@ -141,7 +152,9 @@ std::string new_repro_file(std::string_view repro) {
 
 }  // namespace
 
+// Test frameworks only print the report of a check that fails, so its warnings would be lost.
 CheckResult::Outcome::~Outcome() {
+  if (exit_code == exit_passed && !was_report_read) print_warnings(report);
   if (exit_code == exit_passed || was_read) return;
   const std::string text = "the result of `check` was not tested, and it has failed:\n" + report;
   if (const auto test = running_test()) {
@@ -161,11 +174,12 @@ int CheckResult::exit_code() const noexcept {
 }
 
 const std::string& CheckResult::report() const noexcept {
-  outcome_->was_read = true;
+  outcome_->was_read = outcome_->was_report_read = true;
   return outcome_->report;
 }
 
 std::ostream& operator<<(std::ostream& out, const CheckResult& result) {
+  result.outcome_->was_report_read = true;
   return out << result.outcome_->report;
 }
 

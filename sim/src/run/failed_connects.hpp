@@ -14,7 +14,7 @@
 
 #include "piccolo/net_sim/world.hpp"
 
-namespace piccolo::programs {
+namespace piccolo::sim {
 
 class FailedConnects {
  public:
@@ -69,4 +69,4 @@ class FailedConnects {
   bool has_unknown_name_ = false;
 };
 
-}  // namespace piccolo::programs
+}  // namespace piccolo::sim

@@ -1,10 +1,10 @@
-#include "failed_connects.hpp"
+#include "run/failed_connects.hpp"
 
 #include <algorithm>
 #include <array>
 #include <initializer_list>
 
-namespace piccolo::programs {
+namespace piccolo::sim {
 namespace {
 
 bool has_injected(const World& world, std::initializer_list<FaultKind> kinds) {
@@ -129,4 +129,4 @@ bool FailedConnects::listens_elsewhere(const Target& target) const {
   return has_listener;
 }
 
-}  // namespace piccolo::programs
+}  // namespace piccolo::sim

@@ -1,0 +1,119 @@
+#include "search/controls.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "piccolo/config/printable.hpp"
+#include "run/control_run.hpp"
+#include "run/frameworks/assertion_trap.hpp"
+#include "search/run_seeds.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+// Runs the first seeds of the whole campaign, so that all shards agree. Without an adapter, seeds
+// run in this process, and their test framework would see the assertions that fail.
+std::optional<CampaignResult> run_controls(const WorldDescription& world, const Scenario& scenario,
+                                           Scenario::Control control, std::uint64_t runs,
+                                           const CampaignOptions& campaign) {
+  if (!campaign.fork || !TrapScope().traps_all()) return std::nullopt;
+  CampaignOptions options;
+  options.seeds = {campaign.seeds.first, campaign.seeds.first + runs - 1};
+  options.jobs = campaign.jobs;
+  options.failures_max = 1;
+  options.time_budget = campaign.time_budget;
+  options.seed_patience = campaign.seed_patience;
+  options.interrupted = campaign.interrupted;
+  return run_seeds(world, with_control(scenario, control), options);
+}
+
+// The number of runs in which the control did its harm, or 0 unless all runs have passed. A known
+// failure may be the very check that has noticed the harm.
+std::uint64_t unnoticed_runs(const CampaignResult& result) {
+  const RunTotals& totals = result.totals;
+  if (result.failed > 0 || totals.runs < result.planned || totals.runs_with_known > 0) return 0;
+  const auto found =
+      std::ranges::find(totals.counters, effective_control_counter, &NamedCount::name);
+  return found == totals.counters.end() ? 0 : found->value;
+}
+
+RunWarning control_warning(std::string text, const WorldDescription& world,
+                           Scenario::Control control, std::uint64_t seed, const RunTotals& totals) {
+  return {.text = std::move(text),
+          .runs = totals.runs,
+          .seed = seed,
+          .kind = RunWarning::Kind::control,
+          .pattern = flags_of_control(world, control)};
+}
+
+// Copies what the runs have shown about the checks.
+void learn_from(const RunTotals& controls, RunTotals& totals) {
+  for (const RunTotals::Check& each : controls.checks) {
+    const auto same = std::ranges::find(totals.checks, each.name, &RunTotals::Check::name);
+    if (each.detects_loss && same != totals.checks.end()) same->detects_loss = true;
+  }
+  const auto shows_check = [](const Requirement& each) {
+    return each.kind == Requirement::Kind::check_is_printed && each.met > 0;
+  };
+  if (std::ranges::none_of(controls.requirements, shows_check)) return;
+  std::erase_if(totals.requirements, [](const Requirement& each) {
+    return each.kind == Requirement::Kind::check_is_printed && each.met == 0;
+  });
+}
+
+}  // namespace
+
+std::string flags_of_control(const WorldDescription& world, Scenario::Control control) {
+  const bool is_taken =
+      std::ranges::count(world.parameters, control_option.substr(2), &Parameter::name) > 0;
+  return fmt::format("{} {}", is_taken ? other_control_option : control_option,
+                     control_names.at(std::to_underlying(control)));
+}
+
+void test_data_loss(const WorldDescription& world, const Scenario& scenario,
+                    const CampaignOptions& campaign, const DataLossControl& how,
+                    RunTotals& totals) {
+  constexpr std::uint64_t seeds_min = 10;
+  constexpr auto control = Scenario::Control::data_loss;
+  if (campaign.seeds.size() < seeds_min ||
+      totals.runs < std::min(seeds_min, campaign.shard.size(campaign.seeds)))
+    return;
+  const auto result = run_controls(world, scenario, control, how.runs_max, campaign);
+  if (!result) return;
+  if (result->failed > 0) learn_from(result->totals, totals);
+  const std::uint64_t runs = unnoticed_runs(*result);
+  if (runs == 0) return;
+  std::string text = fmt::format(
+      "no check failed in {} control run{} in which all nodes lost their data; let a client read "
+      "back older writes, or {} if the nodes keep nothing",
+      runs, runs == 1 ? "" : "s", how.if_stateless);
+  totals.warnings.push_back(
+      control_warning(std::move(text), world, control, campaign.seeds.first, totals));
+  totals.warnings.back().is_remark = how.is_note;
+}
+
+void test_liveness(const WorldDescription& world, const Scenario& scenario,
+                   const CampaignOptions& campaign, RunTotals& totals) {
+  constexpr auto control = Scenario::Control::nodes_down;
+  if (std::ranges::none_of(totals.checks, &RunTotals::Check::is_eventually)) return;
+  const auto result = run_controls(world, scenario, control, 1, campaign);
+  if (!result || unnoticed_runs(*result) == 0) return;
+  std::vector<std::string> names;
+  for (const RunTotals::Check& each : result->totals.checks) {
+    if (each.is_eventually) names.push_back(fmt::format("`{}`", one_line(each.name)));
+  }
+  if (names.empty()) return;
+  std::string text =
+      fmt::format("{} {} met even if all nodes stay down; ask for new work, with `at_heal`",
+                  fmt::join(names, ", "), names.size() == 1 ? "is" : "are");
+  totals.warnings.push_back(
+      control_warning(std::move(text), world, control, campaign.seeds.first, totals));
+}
+
+}  // namespace piccolo::sim
