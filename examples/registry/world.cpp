@@ -38,8 +38,9 @@ int claim_jobs(int /*argc*/, char** argv) {
 }
 
 void build(sim::Simulation& sim) {
+  const programs::NodeOptions options{.ready = &ping, .must_keep_running = true};
   for (const char* name : {"r1", "r2", "r3"})
-    programs::add_node(sim, sim.add_host(name), name, &serve, {.ready = &ping});
+    programs::add_node(sim, sim.add_host(name), name, &serve, options);
   for (const char* name : {"alice", "bob"})
     sim.add_client(name, programs::checked(sim, {&claim_jobs, {name}}));
 }

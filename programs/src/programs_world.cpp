@@ -59,8 +59,7 @@ class Builder {
         test_variant_(test_variant),
         programs_(simulation.keep<sim::Programs>(with_workloads_as_clients(
             simulation, with_image_defaults(simulation.scenario().programs)))),
-        recovery_timeout_(
-            simulation.scenario().recovery_timeout.value_or(default_recovery_timeout)),
+        recovery_timeout_(simulation.facts().recovery_timeout),
         setup_timeout_(programs_.setup_timeout.value_or(2min)),
         processes_(simulation.keep<RunProcesses>()),
         states_(simulation.keep<ProgramStates>(simulation)),

@@ -49,7 +49,7 @@ class LinkedChecks final : public sim::PrintedChecks {
             has_result);
       }
     }
-    if (added != nullptr) added->add_set_up(nodes, checks);
+    if (added != nullptr) added->finish(nodes, checks);
   }
 
   Line classify(std::string_view line) const override {

@@ -5,8 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "health/world_exits.hpp"
+#include "phases/restart_delays.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/programs.hpp"
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -34,10 +37,21 @@ WorldNodes* WorldNodes::of(const sim::Simulation& simulation) noexcept {
   return is_same ? newest_nodes : nullptr;
 }
 
+void WorldNodes::add(ProcessId node, const sim::ProgramSection& section, bool must_keep_running) {
+  patterns_.add(node, section);
+  processes_.nodes.push_back({node, &section});
+  if (must_keep_running) must_keep_running_.insert(node);
+}
+
+// After the faults, the default delay grows, because a node may fail for the whole recovery.
 void WorldNodes::wait_for(ProcessId node, posix::Executable ready) {
   const Duration delay = ready.restarts_after.value_or(std::chrono::milliseconds(100));
+  ready.next_start = [this, delay, grows = !ready.restarts_after,
+                      next = delays_until_success()](int code) {
+    if (grows && simulation_.healed()) return next(code);
+    return code == 0 ? std::nullopt : std::optional(delay);
+  };
   ready.restarts_after = delay;
-  ready.next_start = [delay](int code) { return code == 0 ? std::nullopt : std::optional(delay); };
   ready_.push_back({std::move(ready), node});
 }
 
@@ -46,6 +60,52 @@ void WorldNodes::set_setup(posix::Executable command, Duration within) {
   command.restarts_after.reset();
   setup_ = {std::move(command)};
   within_ = within;
+}
+
+void WorldNodes::finish(std::size_t nodes, Checks& checks) {
+  add_set_up(nodes, checks);
+  if (!processes_.nodes.empty()) add_judges();
+}
+
+void WorldNodes::add_judges() {
+  using enum NodeRecovery::Duty;
+  auto& states = simulation_.keep<ProgramStates>(simulation_);
+  for (RunProcesses::Node& node : processes_.nodes) {
+    if (const auto step = std::ranges::find(ready_, node.run, &Step::node); step != ready_.end()) {
+      node.ready = step->process;
+      states.add(step->process, {});
+    }
+    states.add(node.run, {});
+    states.set_restart(node.run, sim::ProgramSection::Restart::always, node.ready.has_value());
+  }
+  recovery_ =
+      &simulation_.keep<NodeRecovery>(simulation_, processes_.nodes, states,
+                                      simulation_.facts().recovery_timeout, NodeRecovery::Rest());
+  for (const RunProcesses::Node& node : processes_.nodes) {
+    if (!must_keep_running_.contains(node.run)) recovery_->lower_duty(node.run, should_stay_up);
+  }
+  // A node that exits without any fault has got its warning, so the run need not wait for it.
+  simulation_.keep<WorldExits>(
+      simulation_, processes_, states, must_keep_running_,
+      [this](ProcessId node) { recovery_->lower_duty(node, becomes_ready); });
+  simulation_.at_heal([this] {
+    recovery_->begin();
+    for (const RunProcesses::Node& node : processes_.nodes) exempt_if_left_down(node.run);
+  });
+}
+
+void WorldNodes::process_ended(ProcessId process, bool /*killed*/) {
+  const bool is_node = std::ranges::count(processes_.nodes, process, &RunProcesses::Node::run) > 0;
+  if (is_node && simulation_.healed()) exempt_if_left_down(process);
+}
+
+// All faults end with a restart, and a server that exits is restarted within its process. So if
+// that process is gone, the world itself has taken the node down, for example to test a failover.
+void WorldNodes::exempt_if_left_down(ProcessId node) {
+  World& world = simulation_.world();
+  world.at(world.now(), [this, &world, node] {
+    if (!world.running(node)) recovery_->lower_duty(node, NodeRecovery::Duty::none);
+  });
 }
 
 void WorldNodes::add_set_up(std::size_t nodes, Checks& checks) {
@@ -126,7 +186,7 @@ ProcessId add_node(sim::Simulation& simulation, HostId host, std::string name, C
       simulation.add_node(host, std::move(name),
                           options.checks ? checked(simulation, server) : posix::executable(server));
   WorldNodes& nodes = nodes_of_world(simulation);
-  nodes.patterns().add(node, section);
+  nodes.add(node, section, options.must_keep_running);
   if (options.ready) nodes.wait_for(node, options.ready->executable);
   return node;
 }

@@ -3,6 +3,7 @@
 
 #include "piccolo/asio.hpp"
 // Boost comes after the bridge.
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -194,7 +195,9 @@ TEST(Functions, SetupWaitsForReadyAndClientsWaitForSetup) {
     std::cout << "node " << std::endl;  // NOLINT(performance-avoid-endl)
     return ::symlink("anything", "started") + ::pause();
   };
-  const auto has_started = [] { return ::unlink("started") == 0 ? 0 : 1; };
+  const auto has_started = [] {
+    return ::faccessat(AT_FDCWD, "started", F_OK, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : 1;
+  };
   EXPECT_EQ(verdict([&](sim::Simulation& sim) {
               programs::add_node(sim, sim.add_host("n"), "n", noting(slow_start),
                                  {.ready = has_started});

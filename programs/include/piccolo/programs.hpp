@@ -49,7 +49,8 @@ class Command {
   posix::Executable executable;  // set further options here, such as `environment`
 };
 
-// The options of `add_node`. They mean the same as the keys of `[node.NAME]` in piccolo.toml.
+// The options of `add_node`. The first four mean the same as the keys of `[node.NAME]` in
+// piccolo.toml.
 struct NodeOptions {
   bool checks = false;  // whether the `@` lines that the node prints count
   // A regular expression. The run fails `never_prints` if a line of the node matches it.
@@ -57,12 +58,17 @@ struct NodeOptions {
   // A regular expression. The node that has last printed a matching line has the role `leader`.
   std::string leader = {};
   // Runs on the node's host, again and again until it exits with 0. The clients and the faults
-  // wait for that. A world that uses it cannot also call `Simulation::set_up`.
+  // wait for that. After the faults it must succeed again, or the run fails `NAME becomes ready`. A
+  // world that uses it cannot also call `Simulation::set_up`.
   std::optional<Command> ready = {};
+  // The run fails `NAME keeps running` if the node exits and no fault explains that, or if it does
+  // not stay up after the faults. Without this option, both only cause a warning.
+  bool must_keep_running = false;
 };
 
 // Adds a server. If it exits, it starts again after a second, unless `restarts_after` says
-// otherwise. A pattern that is not valid makes the world refuse to run.
+// otherwise. Nothing is required of a node that the world itself leaves down after the faults. A
+// pattern that is not valid makes the world refuse to run.
 ProcessId add_node(sim::Simulation& simulation, HostId host, std::string name, Command command,
                    const NodeOptions& options = {});
 

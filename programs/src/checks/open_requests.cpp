@@ -14,7 +14,7 @@ namespace piccolo::programs {
 // The condition only keeps the recovery going. The verdict comes first, and has the user's NAME.
 void OpenRequests::await_in_recovery() {
   sim::Simulation& simulation = judge_.simulation;
-  const Duration timeout = simulation.scenario().recovery_timeout.value_or(std::chrono::minutes(1));
+  const Duration timeout = simulation.facts().recovery_timeout;
   simulation.eventually("@begin", timeout, [this] { return !is_waiting(); });
   simulation.counts_itself("@begin");
   simulation.at_heal([this, timeout, &world = simulation.world()] {

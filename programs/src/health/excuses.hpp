@@ -14,6 +14,7 @@
 
 #include <map>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "connections.hpp"
@@ -54,6 +55,11 @@ class Excuses final : public Observer {
   // Of the faults that have had an effect so far, those of the host or what it depends on.
   Faults so_far(HostId host) const;
   bool has_any_fault() const;
+  // The end of the message about an exit that is not excused.
+  std::string_view why_not_excused() const {
+    return has_any_fault() ? "and no fault could have caused that"
+                           : "before any fault had an effect";
+  }
   // The faults on this link or its hosts since a time, without those of all links.
   Faults of_link(HostPair hosts, TimePoint since) const;
   // Whether a fault or a restart has been in progress there since that time, or data is still on

@@ -128,9 +128,8 @@ void ProgramErrors::node_died(const RunProcesses::Node& node, const std::string&
   if (traffic.has_failed_to_connect && (!is_up || simulation_.is_setting_up()))
     return excuses_.node_went_down(node.run);
   const std::string invariant = name + " keeps running";
-  std::string detail = fmt::format("its last exit code was {}, {}", exit,
-                                   excuses_.has_any_fault() ? "and no fault could have caused that"
-                                                            : "before any fault had an effect");
+  std::string detail =
+      fmt::format("its last exit code was {}, {}", exit, excuses_.why_not_excused());
   if (is_up) return simulation_.violated(invariant, std::move(detail));
   if (node.ready) return;
   if (!is_past_start_up(node)) {

@@ -52,11 +52,22 @@ std::string ProgramState::describe_exit() const {
                      error.empty() ? sim::cut_line(last_exit->last_line, last_line_max) : error);
 }
 
+std::string ProgramState::describe_recovery() const {
+  if (starts == 0) return "it has not started, because clients are still running";
+  std::string text = has_failed() ? "its last exit code was " + describe_exit() : "";
+  if (running_since && errors_in_recovery == 0) {
+    text += fmt::format("{}it started at {} s and has not exited", text.empty() ? "" : "; ",
+                        format_seconds(running_since->time_since_epoch()));
+  }
+  return text;
+}
+
 std::string ProgramState::describe_command() const {
   return fmt::format("{}: `{}`", command.place, sim::cut_line(command.text, 200));
 }
 
 void ProgramStates::program_started(ProcessId process) {
+  if (!states_.contains(process)) return;
   ProgramState& program = states_.at(process);
   ++program.starts;
   ++program.starts_of_command;
@@ -70,7 +81,7 @@ void ProgramStates::program_printed(ProcessId process, std::string_view line) {
   constexpr std::string_view blanks = " \t\r";
   constexpr std::size_t utf8_bytes_max = 4;
   const std::size_t first = line.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return;
+  if (first == std::string_view::npos || !states_.contains(process)) return;
   errors_[process].printed(line);
   line = line.substr(first, line.find_last_not_of(blanks) + 1 - first);
   line = line.substr(0, utf8_bytes_max * (last_line_max + 1));
@@ -80,11 +91,13 @@ void ProgramStates::program_printed(ProcessId process, std::string_view line) {
 }
 
 void ProgramStates::program_exited(ProcessId process, int code) {
+  if (!states_.contains(process)) return;
   ProgramState& program = states_.at(process);
   const Duration uptime = world_.now() - program.running_since.value_or(world_.now());
   program.last_exit = {code, uptime, program.last_line};
   program.running_since.reset();
   if (code != 0) find_error(process);
+  if (code != 0 && is_recovering_) ++program.errors_in_recovery;
   using enum sim::ProgramSection::Restart;
   const auto found = policies_.find(process);
   if (found == policies_.end() || found->second.restart == always) return;
@@ -120,6 +133,7 @@ void ProgramStates::process_asked_to_stop(ProcessId process) {
 // A success before a crash says nothing about the files that the next start finds, and a node
 // that was asked to stop may end in any way.
 void ProgramStates::process_ended(ProcessId process, bool killed) {
+  if (!states_.contains(process)) return;
   if (killed) errors_[process].killed();
   ProgramState& program = states_.at(process);
   program.running_since.reset();

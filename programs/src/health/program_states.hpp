@@ -30,6 +30,7 @@ struct ProgramState {
   std::string last_line = {};      // of this start
   TimePoint last_line_since = {};  // since then, its lines have only differed in numbers
   std::optional<Exit> last_exit = {};
+  unsigned errors_in_recovery = 0;  // exits with an error since the faults have ended
   // What `restart` has decided after its last exit:
   bool has_finished = false;  // for good
   bool is_held = false;       // until the recovery, or the next fault that restarts it
@@ -42,11 +43,13 @@ struct ProgramState {
   bool has_syntax_error() const noexcept;
   // "1, after `no such table`", with its error, or else with its last line.
   std::string describe_exit() const;
+  // Why it has not succeeded, or is not up, at the end of the recovery. It can be empty.
+  std::string describe_recovery() const;
   // "piccolo.toml:3:7: `./server`"
   std::string describe_command() const;
 };
 
-// Create it before the observers that read it.
+// Create it before the observers that read it. It ignores the processes that were not added.
 class ProgramStates final : public Observer {
  public:
   explicit ProgramStates(sim::Simulation& simulation)

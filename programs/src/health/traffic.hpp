@@ -27,7 +27,7 @@ struct ProgramTraffic {
   std::uint64_t replies = 0;  // reads that followed a write
 };
 
-// Create it after all processes, and before the observers that read it.
+// Create it before the observers that read it.
 class Traffic final : public Observer {
  public:
   explicit Traffic(World& world);
@@ -35,6 +35,7 @@ class Traffic final : public Observer {
   const ProgramTraffic& of(ProcessId process) const { return programs_.at(process); }
 
  private:
+  void process_started(ProcessId /*process*/) override { programs_.resize(world_.process_count()); }
   void program_started(ProcessId process) override { programs_[process].start = {}; }
   void listening(ProcessId process, const Endpoint& local) override;
   void connecting(ProcessId process, const Endpoint& remote) override;

@@ -13,6 +13,7 @@
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/world_description.hpp"
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 
@@ -52,6 +53,6 @@ MeasuredTests measure_tests(
     const sim::RunLimit& limit,
     const std::function<void(sim::Simulation&, std::size_t variant)>& build);
 
-inline constexpr Duration default_recovery_timeout = std::chrono::minutes(1);
+using piccolo::detail::default_recovery_timeout;
 
 }  // namespace piccolo::programs
