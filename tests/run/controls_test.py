@@ -58,7 +58,8 @@ class DataLoss(ControlsTest):
     TEN = ("--seeds", "1..10", "--strict")
 
     def test_a_check_that_notices_is_marked(self):
-        counter = client(f"while sleep 0.3; do n=$({DB} INCR n) && echo @agree id $n $(date +%s%N); done")
+        report = "echo @agree id $n $(date +%s%N) | sed p"
+        counter = client(f"while sleep 0.3; do n=$({DB} INCR n) && {report}; done")
         out = self.campaign(0, REDIS + counter, "; it fails if the data is destroyed", more=self.TEN)
         self.assertNotIn("control", out)
 
