@@ -15,7 +15,7 @@ piccolo_component(posix
 
 # The directories of each translation unit. Few units compile faster, as each instantiates the same templates.
 set(machine machine)
-set(memory memory memory/turns image files time)
+set(memory memory memory/turns image coverage files time)
 set(processes fs process calls/paths)
 set(calls calls calls/io calls/time calls/process scheduler sockets calls/sockets calls/memory)
 set(rarely_used proc terminal debug calls/ipc calls/system)

@@ -9,6 +9,7 @@
 #include "phases/blind_checks.hpp"
 #include "phases/control_run.hpp"
 #include "phases/stress_test.hpp"
+#include "piccolo/os/coverage.hpp"
 #include "programs_world.hpp"
 
 namespace piccolo::programs {
@@ -75,6 +76,7 @@ void ProgramsExtension::test_checks(const sim::WorldDescription& world,
            totals.runs, 0, options.seeds.first, false});
     }
   }
+  const os::WithoutCoverage uncounted;
   const ControlWorlds worlds = [&world](ControlKind kind) {
     sim::WorldDescription control = world;
     control.build = [kind](sim::Simulation& sim) { build_programs(sim, kind); };

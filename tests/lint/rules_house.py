@@ -57,7 +57,7 @@ assert set(_ROOMS) == {each.directory for each in COMPONENTS if not each.directo
 # The folders of sim/src: each may include itself and those before it.
 _SIM_FOLDERS = ("faults", "scenario", "secrets", "run", "check", "trace", "results", "workers", "search", "command")
 # The same for programs/posix/src.
-_POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets", "process", "scheduler", "terminal", "proc", "calls", "debug")
+_POSIX_FOLDERS = ("machine", "memory", "image", "coverage", "files", "fs", "time", "sockets", "process", "scheduler", "terminal", "proc", "calls", "debug")
 # The same for programs/src.
 _PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "phases", "antithesis", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent

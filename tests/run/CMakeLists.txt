@@ -11,7 +11,11 @@ target_link_libraries(debug_world_with_server PRIVATE piccolo::sim piccolo::posi
 target_compile_definitions(debug_world_with_server PRIVATE PICCOLO_SERVER="$<TARGET_FILE:debug_server>")
 add_executable(checks_world checks_world.cpp)
 target_link_libraries(checks_world PRIVATE piccolo::programs)
-foreach(program checks_world debug_server debug_server_without_pie debug_world debug_world_with_server)
+add_executable(coverage_world coverage_world.cpp)
+target_link_libraries(coverage_world PRIVATE piccolo::sim piccolo::posix)
+target_compile_options(coverage_world PRIVATE --coverage)
+target_link_options(coverage_world PRIVATE --coverage)
+foreach(program checks_world coverage_world debug_server debug_server_without_pie debug_world debug_world_with_server)
   target_link_libraries(${program} PRIVATE piccolo_options)
   target_compile_options(${program} PRIVATE -O0 -g)
 endforeach()
@@ -19,13 +23,15 @@ endforeach()
 foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
     proof schedules processes start_order service_checks follow defaults inputs bundle regression recreate compose cache requests
     attempts controls date log_lines compose_setup secrets full_disk starts operations log_checks everyday no_tables promises families
-    paced exits lost_hosts suites checks_campaigns processes_campaigns)
+    paced exits lost_hosts suites checks_campaigns processes_campaigns coverage)
   add_test(NAME "run:${name}"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
   set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
     ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli;PICCOLO=$<TARGET_FILE:piccolo>;SUBJECT=$<TARGET_FILE:posix_subject>;PROGRAMS=$<TARGET_FILE_DIR:debug_server>;PICCOLO_SANITIZE=${PICCOLO_SANITIZE}")
 endforeach()
 set_tests_properties(run:debug PROPERTIES COST 45)
+set_property(TEST run:coverage APPEND PROPERTY ENVIRONMENT "WORLD_COMPILER=${CMAKE_CXX_COMPILER_ID}"
+  "WORLD_OBJECT=$<TARGET_OBJECTS:coverage_world>")
 
 add_executable(checkpoint_subject checkpoint_subject.cpp)
 target_link_libraries(checkpoint_subject PRIVATE piccolo_options)

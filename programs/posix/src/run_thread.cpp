@@ -8,9 +8,11 @@
 #include <optional>
 #include <utility>
 
+#include "calls/call.hpp"
 #include "calls/call_trace.hpp"
 #include "calls/inspector.hpp"
 #include "calls/make_call.hpp"
+#include "coverage/process_coverage.hpp"
 #include "fs/mounts.hpp"
 #include "machine/debug_hooks.hpp"
 #include "memory/machine_limits.hpp"
@@ -59,10 +61,22 @@ void leave_wait(Process& process, Thread& thread) {
   thread.repeats_call = true;
 }
 
+// The registers still have the number and the arguments of the call.
+void show_to_coverage(Process& process, Thread& thread, SysResult result) {
+  const CpuState& cpu = thread.cpu;
+  if (cpu.rax == SYS_close) process.coverage->after_close(static_cast<int>(cpu.rdi));
+  if ((cpu.rax != SYS_open && cpu.rax != SYS_openat) || result < 0) return;
+  const auto path =
+      Call{process, thread}.string(GuestString{cpu.rax == SYS_open ? cpu.rdi : cpu.rsi});
+  if (path) process.coverage->after_open(*path, static_cast<int>(result));
+}
+
 void finish_call(Process& process, Thread& thread, SysResult result) {
   if (reached_limit != MachineLimit::none) report_reached_limit();
   thread.held_files.clear();
   if (result == call_waits) return leave_wait(process, thread);
+  if (process.coverage != nullptr && thread.cpu.has_all_registers == 0)
+    show_to_coverage(process, thread, result);
   set_result(thread, result);
   thread.interruption = Interruption::usual;
 }

@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "piccolo/os/coverage.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/resources.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -35,7 +36,7 @@ constexpr unsigned kills_max = 3;
 constexpr std::chrono::milliseconds sample_interval{20};
 
 void forward_errors(const std::string& errors) {
-  const std::string safe = without_secrets(errors);
+  const std::string safe = without_secrets(os::without_repeated_coverage_warning(errors));
   if (!safe.empty()) static_cast<void>(std::fwrite(safe.data(), 1, safe.size(), stderr));
 }
 

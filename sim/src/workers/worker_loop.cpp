@@ -215,7 +215,7 @@ class Worker {
   }
 
   void flush() {
-    if (!send_all(socket_, kept_)) _exit(0);
+    if (!send_all(socket_, kept_)) ancestors_.count == 0 ? end_worker() : _exit(0);
     kept_.clear();
   }
 

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/own_counters.hpp"
 #include "piccolo/os/resources.hpp"
 #include "workers/worker_signals.hpp"
 
@@ -98,11 +99,12 @@ os::ChildProcess WorkerProcess::start(const Work& work) {
 void WorkerProcess::be_the_worker(const Work& work, int socket) {
   os::again_if_interrupted([&] { return dup2(errors_.get(), STDERR_FILENO); });
   socket_ = {};
+  os::reset_own_counters();
   os::BusyThread::of_worker = &record_->busy_thread;
   RunWatch watch(*record_);
   install_worker_signals(*record_, watch);
   work(socket, *record_, watch);
-  _exit(0);
+  end_worker();
 }
 
 void WorkerProcess::receive(std::string& to) {
@@ -119,6 +121,11 @@ void WorkerProcess::receive(std::string& to) {
 
 // Each checkpoint waits for its child, so that no process is left when the worker has ended.
 WorkerProcess::~WorkerProcess() {
+  if (os::has_own_counters() && !dead()) {
+    // The worker writes its coverage counters when it finds the socket closed.
+    shutdown(socket_.get(), SHUT_RDWR);
+    process_.ends_within(std::chrono::seconds(5));
+  }
   if (running() == process_.id() || dead()) return;
   shutdown(socket_.get(), SHUT_RDWR);
   signal(SIGKILL);
@@ -155,6 +162,11 @@ void WorkerProcess::trim_errors() const {
 }
 
 std::string peek_errors() { return end_of(STDERR_FILENO); }
+
+void end_worker() noexcept {
+  os::write_own_counters();
+  _exit(0);
+}
 
 void end_with_status(int status) noexcept {
   if (!WIFSIGNALED(status)) std::_Exit(WEXITSTATUS(status));

@@ -36,7 +36,8 @@ class WorkerProcess {
   // when the thread that created it ends. Throws `std::system_error`.
   using Work = std::function<void(int socket, WorkerRecord& record, RunWatch& watch)>;
   explicit WorkerProcess(const Work& work);
-  // Kills the process if it still runs, with all its checkpoints.
+  // Kills the process if it still runs, with all its checkpoints. In a build with `--coverage`, it
+  // first gets some seconds to end by itself.
   ~WorkerProcess();
   WorkerProcess(const WorkerProcess&) = delete;
   WorkerProcess& operator=(const WorkerProcess&) = delete;
@@ -88,6 +89,9 @@ class WorkerProcess {
 // Called in a worker: returns its standard error and clears it.
 std::string take_errors();
 std::string peek_errors();  // does not clear it
+
+// Called in a worker whose runner needs it no longer.
+[[noreturn]] void end_worker() noexcept;
 
 // Ends this process as another one has ended. `status` is that of `waitpid`.
 [[noreturn]] void end_with_status(int status) noexcept;

@@ -46,6 +46,11 @@ bool is_of_disk_cache(const std::string& path, std::uint32_t mode) {
   return S_ISDIR(mode) && DiskCache::of_user().owns(path);
 }
 
+// Runs add to these files. A program that saw them would run differently the next time.
+bool is_coverage_output(const std::string& path, std::uint32_t mode) noexcept {
+  return S_ISREG(mode) && path.ends_with(".gcda");
+}
+
 }  // namespace
 
 void MachineTree::use_images(BaseTreePtr images) noexcept { tree_of_images() = std::move(images); }
@@ -53,7 +58,8 @@ void MachineTree::use_images(BaseTreePtr images) noexcept { tree_of_images() = s
 std::optional<TreeEntry> MachineTree::find(const std::string& path) const {
   if (is_for_images(path)) return tree_of_images()->find(path);
   struct stat real{};
-  if (::lstat(path.c_str(), &real) != 0 || is_of_disk_cache(path, real.st_mode))
+  if (::lstat(path.c_str(), &real) != 0 || is_of_disk_cache(path, real.st_mode) ||
+      is_coverage_output(path, real.st_mode))
     return std::nullopt;
   if (filter_ && filter_(path, real.st_mode & S_IFMT) == Visibility::hidden) return std::nullopt;
   TreeEntry found{real.st_mode};
@@ -86,7 +92,7 @@ std::vector<TreeName> MachineTree::list(const std::string& directory) const {
     struct stat status{};
     if (each->d_type == DT_UNKNOWN && ::lstat(path.c_str(), &status) == 0)
       type = status.st_mode & S_IFMT;
-    if (is_of_disk_cache(path, type)) continue;
+    if (is_of_disk_cache(path, type) || is_coverage_output(path, type)) continue;
     if (!filter_ || filter_(path, type) == Visibility::visible)
       names.push_back({std::string(name), type});
   }

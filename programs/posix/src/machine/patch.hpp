@@ -48,6 +48,7 @@ struct PatchSites {
   std::vector<PaddedSite> padded;
   std::vector<CallSite> unpadded;
   unsigned unknown_percent = 0;  // see `Functions`
+  bool has_coverage = false;     // see coverage_marks.hpp; it is here to be cached with the sites
 };
 
 // `push %es`, which 64-bit code does not have. Unlike `ud2`, compilers never use it for a trap.

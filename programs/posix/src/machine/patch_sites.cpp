@@ -12,6 +12,7 @@
 #include <optional>
 #include <utility>
 
+#include "machine/coverage_marks.hpp"
 #include "machine/disassembler.hpp"
 #include "machine/patch.hpp"
 
@@ -252,6 +253,7 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
   }
   Disassembler disassembler(code, file, offset);
   sites.unknown_percent = disassembler.unknown_percent();
+  sites.has_coverage = coverage_marks_of(file).any();
   // Unlisted code can be a template that the program copies. A trap also works in the copy, but a
   // jump to a stub does not.
   const auto allows_stubs = [&](std::size_t at) {

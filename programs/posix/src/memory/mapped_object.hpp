@@ -59,6 +59,7 @@ class MappedObject {
   const Kind kind;
   const Name name;
   mutable unsigned unknown_code_percent = 0;  // set when its code is mapped; see `Functions`
+  mutable bool has_coverage = false;          // set then too; see `CoverageMarks`
 
  private:
   void create_memory(std::uint64_t size);

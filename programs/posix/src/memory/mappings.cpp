@@ -52,8 +52,8 @@ void copy_at_once(std::uint64_t begin, std::uint64_t end) noexcept {
 
 template <class Packing, class Sites>
 void transfer_sites(Packing& packing, Sites& sites) {
-  auto& [calls, emulated, padded, unpadded, unknown_percent] = sites;
-  packing(emulated, padded, unknown_percent);
+  auto& [calls, emulated, padded, unpadded, unknown_percent, has_coverage] = sites;
+  packing(emulated, padded, unknown_percent, has_coverage);
   for (auto* const list : {&calls, &unpadded}) {
     packing.length(*list);
     for (auto& [at, end, moved, distances] : *list) packing(at, end, moved, distances);
@@ -139,6 +139,7 @@ std::int64_t AddressSpace::map_code(Entry& entry) {
     const auto code = bytes_at(begin, std::min(size, file_end - std::min(file_end, area.offset)));
     const PatchSites& sites = sites_of(file.get(), status, area.offset, code);
     area.object->unknown_code_percent = sites.unknown_percent;
+    area.object->has_coverage = sites.has_coverage;
     constexpr std::size_t many = 20;
     if (sites.calls.size() > many)
       copy_at_once(begin + sites.calls.front().at, begin + sites.calls.back().at);

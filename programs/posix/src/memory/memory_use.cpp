@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "machine/guard.hpp"
+
 namespace piccolo::posix {
 namespace {
 
@@ -97,6 +99,16 @@ std::string text_in(const AddressSpace& memory, Extent addresses) {
     text += part;
   }
   return text;
+}
+
+void peek_data(const AddressSpace& memory, std::uint64_t address, std::span<std::byte> into) {
+  const Extent wanted{address, address + into.size()};
+  for (const auto& [begin, area] : memory.areas().in(wanted)) {
+    if (!has_data_pages(area)) continue;
+    const Extent part{std::max(begin, wanted.begin), std::min(area.end, wanted.end)};
+    static_cast<void>(copy_from_program(into.subspan(part.begin - address, part.size()),
+                                        real_extent(begin, area).begin + part.begin - begin));
+  }
 }
 
 void SharedUse::add(const AddressSpace& memory) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,6 +27,8 @@ void drop_zero_pages(const AddressSpace& memory);
 std::vector<Extent> data_pages(const AddressSpace& memory);
 // The text at these addresses of the program. Empty if it has a null byte, or is in other pages.
 std::string text_in(const AddressSpace& memory, Extent addresses);
+// Reads its private, writable memory. The bytes for other addresses stay as they are.
+void peek_data(const AddressSpace& memory, std::uint64_t address, std::span<std::byte> into);
 
 // The pages behind writable shared mappings. Those that several mappings show count once.
 class SharedUse {

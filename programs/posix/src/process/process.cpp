@@ -9,12 +9,14 @@
 #include <filesystem>
 #include <utility>
 
+#include "coverage/process_coverage.hpp"
 #include "fs/mounts.hpp"
 #include "fs/resolve.hpp"
 #include "image/dynamic_symbols.hpp"
 #include "image/late_strings.hpp"
 #include "machine/guard.hpp"
 #include "machine/shortcuts.hpp"
+#include "piccolo/os/coverage.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
@@ -58,6 +60,9 @@ Process::Process(const Process& forked_from, const Thread& thread, std::uint64_t
       terminal(forked_from.terminal),
       started_with(forked_from.started_with),
       memory((shared & CLONE_VM) != 0 ? forked_from.memory : forked_from.memory->fork()),
+      coverage((shared & CLONE_VM) != 0 || forked_from.coverage == nullptr
+                   ? forked_from.coverage
+                   : std::make_shared<ProcessCoverage>(*memory, *forked_from.coverage)),
       files(forked_from.files),
       signals(forked_from.signals.inherited((shared & CLONE_SIGHAND) != 0)),
       file_system(forked_from.file_system),
@@ -74,6 +79,7 @@ Process::~Process() {
 
 void Process::execute(Thread& thread, StartInfo program) {
   guard_thread();
+  coverage.reset();
   started_with = std::move(program);
   if (tree.settings.line_buffered) unbuffer_isolated_python(started_with);
   take_credentials_of_program(thread);
@@ -160,8 +166,14 @@ void Process::begin(Thread& thread, std::uint64_t random_at) {
   static_cast<void>(write(random_at, std::as_bytes(std::span(numbers))));
   thread.cpu.random_number = random.next();
   write_late_strings(memory->arguments.begin, started_with);
-  for (const auto& [address, area] : memory->areas().map())
-    report_unknown_code(env, area.object.get());
+  for (const auto& [address, area] : memory->areas().map()) note_mapped(area.object.get());
+  if (coverage != nullptr) coverage->add_loaded_files();
+}
+
+void Process::note_mapped(const MappedObject* file) {
+  report_unknown_code(env, file);
+  if (file != nullptr && file->has_coverage && coverage == nullptr && os::is_coverage_wanted())
+    coverage = std::make_shared<ProcessCoverage>(*memory);
 }
 
 Scope& Process::background() noexcept { return *tree.background; }

@@ -32,6 +32,7 @@
 namespace piccolo::posix {
 
 class Process;
+class ProcessCoverage;
 class ProcessTable;
 class ProcessTree;
 
@@ -88,6 +89,8 @@ class Process {
   const Credentials& credentials() const noexcept { return file_system.credentials; }
   // That of its main thread.
   const std::string& name() const noexcept;
+  // For each mapping, once the program is linked. `file` can be null.
+  void note_mapped(const MappedObject* file);
   // To the parent, if it was borrowed.
   void return_memory() noexcept;
   Scope& background() noexcept;
@@ -176,6 +179,8 @@ class Process {
   std::unique_ptr<CrashOrigin> last_panic;  // a fault that its handler has turned into a call
   StartInfo started_with;
   std::shared_ptr<AddressSpace> memory;
+  // Null unless it has code that was built with `--coverage`. It must end before `memory` does.
+  std::shared_ptr<ProcessCoverage> coverage;
   bool borrows_memory = false;  // the parent waits until it has its memory again (vfork(2))
   DescriptorTable files;
   AsyncQueues async_queues;

@@ -12,7 +12,7 @@
 
 #include "calls/memory/checks.hpp"
 #include "calls/memory/memory.hpp"
-#include "process/program_files.hpp"
+#include "coverage/process_coverage.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -162,7 +162,9 @@ SysResult sys_mmap(const Call& call, Address address, std::size_t size, Protecti
   const SysResult mapped = or_refusal(call, memory.map(addresses, mapping, offset));
   if (mapped < 0) return mapped;
   // A prepared program skips its linking, so `Process::begin` reports those libraries.
-  if (!process.is_linking()) report_unknown_code(process.env, mapping.object.get());
+  if (!process.is_linking()) process.note_mapped(mapping.object.get());
+  if (process.coverage != nullptr && mapping.object != nullptr && mapping.object->has_coverage)
+    process.coverage->note_loading(fd.number);
   if (mapping.is_locked || (flags.has(MAP_POPULATE) && !flags.has(MAP_NONBLOCK)))
     memory.populate(addresses);
   return mapped;
@@ -173,7 +175,9 @@ SysResult sys_munmap(const Call& call, Address address, std::size_t size) {
       size > layout::highest - address.value) {
     return -EINVAL;
   }
-  call.process.memory->unmap({address.value, address.value + whole_pages(size)});
+  const Extent addresses{address.value, address.value + whole_pages(size)};
+  if (call.process.coverage != nullptr) call.process.coverage->before_unmap(addresses);
+  call.process.memory->unmap(addresses);
   return 0;
 }
 

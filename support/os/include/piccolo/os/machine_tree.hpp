@@ -1,6 +1,7 @@
 #pragma once
 
-// The files of this machine, as they are at the moment of each question.
+// The files of this machine, as they are at the moment of each question. The disk cache and the
+// .gcda files of gcov are left out, because runs change them.
 
 #include <cstdint>
 #include <functional>
