@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "piccolo/config/printable.hpp"
+#include "run/sanitizer_lines.hpp"
 #include "trace/follow/value_path.hpp"
 
 namespace piccolo::sim {
@@ -57,10 +58,13 @@ void describe_failure(RunResult& run) {
   }
   text += failure.message.substr(end);
   run.violation->detail = text;
-  for (const Failure::Section& section : failure.sections) {
-    const std::string lines = section_text(section);
-    if (section.is_in_detail) run.violation->detail += lines;
-    text += lines;
+  bool has_summary = false;
+  for (Failure::Section section : failure.sections) {
+    if (section.is_in_detail) run.violation->detail += section_text(section);
+    has_summary |= section.heading == sanitizer_heading;
+    if (has_summary)
+      std::erase_if(section.lines, [](const auto& line) { return is_shadow_legend(line.text); });
+    text += section_text(section);
   }
   run.violation->explanation = std::move(text);
   if (failure.path) run.value_path = path_text(*failure.path);

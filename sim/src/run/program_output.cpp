@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "faults/stable_sort.hpp"
+#include "run/sanitizer_lines.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::sim {
@@ -37,6 +38,7 @@ Failure::Section timeline(std::string heading, std::vector<TimedLine> lines) {
 void ProgramOutput::started(ProcessId process) {
   programs_[process].new_lines = 0;
   programs_[process].is_running = true;
+  programs_[process].is_summary_new = false;
 }
 
 void ProgramOutput::loaded(std::string_view path) {
@@ -50,6 +52,10 @@ void ProgramOutput::printed(ProcessId process, std::string_view line, TimePoint 
   line = line.substr(0, utf8_bytes_max * (line_characters_max + 1));
   Program& program = programs_[process];
   program.last_active = now;
+  if (is_sanitizer_summary(line)) {
+    program.summary = Line{now, now, std::string(line)};
+    program.is_summary_new = true;
+  }
   std::deque<Line>& lines = program.lines;
   if (!lines.empty() && lines.back().text == line) {
     lines.back().at = now;
@@ -79,8 +85,11 @@ void ProgramOutput::exited(ProcessId process, int code, const World& world, std:
   if (is_helper || code == 0) return;
   RunWarning once;
   once.exits = 1;
-  if (program.new_lines > 0)
-    once.last_lines.push_back({seed, cut_line(program.lines.back().text, line_characters_max)});
+  if (program.new_lines > 0) {
+    const Line& last =
+        program.is_summary_new && program.summary ? *program.summary : program.lines.back();
+    once.last_lines.push_back({seed, cut_line(last.text, line_characters_max)});
+  }
   const auto [found, is_new] = program.errors.try_emplace(code);
   RunWarning& warning = found->second;
   if (is_new) {
@@ -132,6 +141,20 @@ Failure::Section ProgramOutput::refusals(const World& world, ProcessId subject) 
          fmt::format("{} used an unsimulated feature, which may be the cause: {}",
                      world.process_name(process), fmt::join(calls, "; "))});
   }
+  return section;
+}
+
+Failure::Section ProgramOutput::sanitizer_summaries(const World& world, ProcessId subject) const {
+  constexpr std::size_t others_max = 3;
+  std::vector<TimedLine> found;
+  std::size_t others = 0;
+  for (const auto& [process, program] : programs_) {
+    if (!program.summary || (process != subject && ++others > others_max)) continue;
+    found.push_back({program.summary->at,
+                     world.process_name(process) + ": " + shown_line(program.summary->text)});
+  }
+  Failure::Section section = timeline(std::string(sanitizer_heading), std::move(found));
+  section.is_in_detail = false;
   return section;
 }
 

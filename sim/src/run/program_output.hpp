@@ -58,6 +58,9 @@ class ProgramOutput {
   // As `last_lines`, for the calls that the simulated kernel has refused and the limits of hosts
   // that were reached, as they may be the cause. Probes only matter for programs that fail.
   Failure::Section refusals(const World& world, ProcessId subject) const;
+  // The last `SUMMARY:` line of a sanitizer in each program, for a few programs. The subject is
+  // always among them.
+  Failure::Section sanitizer_summaries(const World& world, ProcessId subject) const;
   // One for each program and exit code other than 0, and for each call that it was refused.
   // The exits of the programs in `judged` count as expected.
   std::vector<RunWarning> warnings(const World& world, std::uint64_t seed,
@@ -83,6 +86,8 @@ class ProgramOutput {
     bool is_running = false;
     std::optional<Exit> last_exit;
     TimePoint last_active;
+    std::optional<Line> summary;       // the last one of a sanitizer
+    bool is_summary_new = false;       // printed since its last start
     std::map<int, RunWarning> errors;  // by exit code
     std::set<std::string, std::less<>> refused;
     std::set<std::string, std::less<>> probed;

@@ -132,7 +132,7 @@ void Simulation::Impl::add_evidence(RunResult& result) const {
   explain(*result.violation, result.marks.losses);
   // The tests of a C++ world compare `detail` with the message that the world has given.
   for (Failure::Section& each : std::span(sections).subspan(first_of_evidence))
-    each.is_in_detail = policy.runs_programs();
+    each.is_in_detail &= policy.runs_programs();
   if (!is_logging()) result.marks = {};
   if (result.violation->liveness && facts.explain_timeout)
     explain_timeout(result.violation->failure);
@@ -194,6 +194,8 @@ void Simulation::Impl::explain(Violation& violation,
     return add_faults(violation.failure, focus, "last faults");
   }
   const ProcessId subject = output.subject_of(violation.failure);
+  if (auto found = output.sanitizer_summaries(ended, subject); !found.lines.empty())
+    sections.push_back(std::move(found));
   sections.push_back(output.refusals(ended, subject));
   sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
   if (violation.failure.process == subject) focus.host = ended.process_host(subject);
