@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <exception>
 #include <memory>
 #include <optional>
@@ -23,6 +24,8 @@ namespace {
 constexpr SourceLineInfo own_place{"piccolo", 0};
 
 thread_local bool has_last_passed = false;  // for CHECKED_IF
+
+adapters::Sink* sink_of_process = nullptr;  // of a function node
 
 struct Diversion {
   static inline thread_local Diversion* newest = nullptr;
@@ -105,6 +108,9 @@ void trap_pop(const MessageInfo& message) {
 
 template <auto Original, auto InRun, class Result, class... Arguments>
 Result dispatch(void* self, Arguments... arguments) {
+  // It is never destroyed, because destructors of static objects can have assertions too.
+  if (Diversion::newest == nullptr && sink_of_process != nullptr)
+    Diversion::newest = new Diversion(sink_of_process);
   return Diversion::newest != nullptr ? InRun(arguments...) : Original(self, arguments...);
 }
 
@@ -180,13 +186,63 @@ bool is_active() {
 
 std::shared_ptr<void> divert_to(adapters::Sink& sink) { return std::make_shared<Diversion>(&sink); }
 
+// ---- the process of a function node, in which Catch2 has not created its objects ----
+
+// An `IConfig` whose first function after the destructors, `allowThrows`, returns true. The other
+// one that assertions call, `showInvisibles`, returns false.
+const void* default_config() {
+  using Function = bool (*)();
+  static const auto functions = [] {
+    std::array<Function, 32> all{};
+    all.fill([] { return false; });
+    all[2] = [] { return true; };
+    return all;
+  }();
+  static const Function* const object = functions.data();
+  return static_cast<const void*>(&object);
+}
+
+void set_context(void* run_context, const void* config) {
+  if (&create_context_2 != nullptr && context_2 == nullptr) create_context_2();
+  Context* const context = &create_context_2 != nullptr ? context_2 : context_3();
+  if (&set_run_context != nullptr) {
+    set_run_context(context, run_context);
+  } else {
+    context->run_context = run_context;
+  }
+  if (&set_config_2 != nullptr) {
+    set_config_2(context, {std::shared_ptr<void>(), config});
+  } else if (&set_config_3 != nullptr) {
+    set_config_3(context, config);
+  } else {
+    context->config = config;
+  }
+}
+
+// The `RunContext` only has a table. The functions that are not replaced see empty members.
+void watch_process(adapters::Sink& sink) {
+  if (&run_context_vtable == nullptr) return;
+  if (&create_context_2 != nullptr ? &set_run_context == nullptr : &context_3 == nullptr) return;
+  static std::array<const void*, 512> run_context{};
+  const void* const* const volatile original = &run_context_vtable;  // more than one entry
+  run_context.front() = static_cast<const void*>(original + VtableCopy::prefix);
+  void* const object = static_cast<void*>(run_context.data());
+  static auto table = diverting_table(object);
+  if (!table) return;
+  table->replace(&note_assertion, +[](void*, const AssertionInfo&) {});
+  table->install(object);
+  sink_of_process = &sink;
+  set_context(object, default_config());
+}
+
 }  // namespace
 
 constinit const adapters::Adapter fallback{
     .is_active = &is_active,
     .divert = &divert_to,
     .test_name = [] { return test_name(new_handler()->run_context); },
-    .fail = &fail_test};
+    .fail = &fail_test,
+    .watch_process = &watch_process};
 
 bool prepare_fallback() {
   auto handler = new_handler();

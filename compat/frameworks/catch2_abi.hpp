@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <ostream>
 #include <string>
 
@@ -79,6 +80,24 @@ construct_handler_3(AssertionHandler* self, StringRef macro, const SourceLineInf
     "_ZN5Catch16AssertionHandler31handleExceptionThrownAsExpectedEv");
 [[gnu::weak]] void complete(AssertionHandler* self) asm("_ZN5Catch16AssertionHandler8completeEv");
 
+// ---- Context, which tells the macros where the `RunContext` and the configuration are ----
+
+// All members of a `Context` in the later versions 3, which have no functions to set them.
+struct Context {
+  const void* config;
+  void* run_context;
+};
+
+[[gnu::weak]] extern Context* context_2 asm("_ZN5Catch15IMutableContext14currentContextE");
+[[gnu::weak]] void create_context_2() asm("_ZN5Catch15IMutableContext13createContextEv");
+[[gnu::weak]] Context* context_3() asm("_ZN5Catch24getCurrentMutableContextEv");
+[[gnu::weak]] void set_run_context(Context* self, void* run_context) asm(
+    "_ZN5Catch7Context16setResultCaptureEPNS_14IResultCaptureE");
+[[gnu::weak]] void set_config_2(Context* self, const std::shared_ptr<const void>& config) asm(
+    "_ZN5Catch7Context9setConfigERKSt10shared_ptrIKNS_7IConfigEE");
+[[gnu::weak]] void set_config_3(Context* self, const void* config) asm(
+    "_ZN5Catch7Context9setConfigEPKNS_7IConfigE");
+
 // ---- RunContext ----
 
 [[gnu::weak]] extern const void* const run_context_vtable asm("_ZTVN5Catch10RunContextE");
@@ -88,6 +107,8 @@ construct_handler_3(AssertionHandler* self, StringRef macro, const SourceLineInf
 [[gnu::weak]] void last_function_3(void* self) asm(
     "_ZN5Catch10RunContext22exceptionEarlyReportedEv");
 [[gnu::weak]] bool last_passed(void* self) asm("_ZN5Catch10RunContext19lastAssertionPassedEv");
+[[gnu::weak]] void note_assertion(void* self, const AssertionInfo&) asm(
+    "_ZN5Catch10RunContext22notifyAssertionStartedERKNS_13AssertionInfoE");
 [[gnu::weak]] void push_message(void* self, const MessageInfo&) asm(
     "_ZN5Catch10RunContext17pushScopedMessageERKNS_11MessageInfoE");
 [[gnu::weak]] void pop_message(void* self, const MessageInfo&) asm(

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <string>
 
@@ -14,7 +16,7 @@
 namespace piccolo::sim::google_test {
 
 enum class Outcome : std::int32_t { success, failure, fatal_failure, skip };
-enum class Threads : std::int32_t { current };
+enum class Threads : std::int32_t { current, all };
 
 struct TestPartResult {
   Outcome type;
@@ -28,6 +30,13 @@ struct TestPartResult {
 struct TestInfo {
   std::string suite;
   std::string name;
+};
+
+// The first members of a `ScopedFakeTestPartResultReporter`.
+struct ReporterMembers {
+  const void* vtable;
+  Threads threads;
+  void* replaced;  // the reporter that it has replaced
 };
 
 [[gnu::weak]] void* unit_test() asm("_ZN7testing8UnitTest11GetInstanceEv");
@@ -47,11 +56,18 @@ struct TestInfo {
 
 namespace {
 
+// The type of the function only has the same layout.
+__attribute__((no_sanitize("undefined"))) void pass_on(void* reporter,
+                                                       const TestPartResult& result) {
+  constexpr std::size_t destructors = 2;
+  std::bit_cast<decltype(&report)>(VtableCopy::of(reporter)[destructors])(reporter, result);
+}
+
 class Reporter {
  public:
-  explicit Reporter(adapters::Sink& sink)
-      : table_(constructed(), reinterpret_cast<const void*>(&report)), sink_(&sink) {
-    table_.replace(&report, &report_to_sink);
+  Reporter(adapters::Sink& sink, Threads threads)
+      : table_(constructed(threads), reinterpret_cast<const void*>(&report)), sink_(&sink) {
+    table_.replace(&report, threads == Threads::all ? &report_and_pass_on : &report_to_sink);
     table_.install(object_.data());
   }
   ~Reporter() { destroy_reporter(object_.data()); }
@@ -67,8 +83,16 @@ class Reporter {
     sink.fail(result.file, static_cast<std::size_t>(std::max(result.line, 0)), result.summary);
   }
 
-  const void* constructed() {
-    construct_reporter(object_.data(), Threads::current, nullptr);
+  // A function node can run tests itself, and GoogleTest must then know which of them are skipped.
+  static void report_and_pass_on(void* self, const TestPartResult& result) {
+    report_to_sink(self, result);
+    ReporterMembers members{};
+    std::memcpy(&members, self, sizeof members);
+    pass_on(members.replaced, result);
+  }
+
+  const void* constructed(Threads threads) {
+    construct_reporter(object_.data(), threads, nullptr);
     return object_.data();
   }
 
@@ -92,7 +116,14 @@ std::string test_name() {
   return info == nullptr ? "" : info->suite + "." + info->name;
 }
 
-std::shared_ptr<void> divert(adapters::Sink& sink) { return std::make_shared<Reporter>(sink); }
+std::shared_ptr<void> divert(adapters::Sink& sink) {
+  return std::make_shared<Reporter>(sink, Threads::current);
+}
+
+void watch_process(adapters::Sink& sink) {
+  if (&construct_reporter == nullptr) return;
+  [[maybe_unused]] static const auto* const reporter = new Reporter(sink, Threads::all);
+}
 
 }  // namespace
 
@@ -102,7 +133,8 @@ constinit const adapters::Adapter fallback{
     .test_name = &test_name,
     .fail = &fail_test,
     .skip = &skip_test,
-    .repetitions = [] { return &repeat_flag == nullptr ? 1 : repeat_flag; }};
+    .repetitions = [] { return &repeat_flag == nullptr ? 1 : repeat_flag; },
+    .watch_process = &watch_process};
 
 bool prepare_fallback() { return &unit_test == nullptr || fallback.is_active(); }
 

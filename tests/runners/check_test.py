@@ -118,6 +118,37 @@ class Debugger(Report):
         self.expect(0, replay.replace(" replay ", " debug ") + " -- -batch -nx -ex backtrace", "expect_rise")
 
 
+class SanitizedFunctions(Case):
+    campaign = ["sim", "--seeds", "1..1", "--faults", "none", "--duration", "1s"]
+
+    def test_a_sanitizer_with_shadow_memory_is_refused_with_the_cure(self):
+        for flag, name in (("address", "AddressSanitizer"), ("thread", "ThreadSanitizer")):
+            for variables in ({}, {"READY": "1"}):
+                with self.subTest(flag=flag, **variables):
+                    told = self.expect(2, [PROGRAMS / f"function_with_{flag}", *self.campaign], f"built with {name}",
+                                       "separate executable", "posix::Executable", **variables)
+                    self.assertEqual(len(told.splitlines()), 1, told)
+
+    def test_ubsan_works(self):
+        self.expect(0, [PROGRAMS / "function_with_undefined", *self.campaign], "passed")
+
+
+class SanitizerSummary(Case):
+    summary = "SUMMARY: AddressSanitizer: heap-buffer-overflow"
+    program = f"{PROGRAMS}/posix_sanitized_address overflow"
+    campaign = [PROGRAMS / "piccolo", "run", "--seeds", "1..1", "--faults", "none", "--duration", "1s", "--jsonl", "runs.jsonl"]
+
+    def test_the_report_quotes_it_instead_of_the_legend(self):
+        for role, node, client in (("db", self.program, "sleep 1"), ("c1", "sleep 9", self.program)):
+            with self.subTest(role):
+                told = self.expect(1, [*self.campaign, "--node", f"db={node}", "--client", client], "failed `crash`")
+                self.assertIn(f"{role}: {self.summary}", told)
+                self.assertNotIn("alloca redzone", told)
+                detail = re.search(r'"detail": ?"(.*?)", ?"', (self.root / "runs.jsonl").read_text(encoding="utf-8"))
+                self.assertIn("alloca redzone", detail[1])
+                self.assertNotIn(self.summary, detail[1])
+
+
 class Catch2WithoutAdapter(Report):
     program = PROGRAMS / "catch2_bare"
 

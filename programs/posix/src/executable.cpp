@@ -12,6 +12,7 @@
 #include "calls/ipc/ipc_namespace.hpp"
 #include "debug/debugger.hpp"
 #include "fs/mounts.hpp"
+#include "function_start.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/program_events.hpp"
@@ -116,6 +117,7 @@ Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {
 
 Program executable(Executable what) {
   namespace fs = std::filesystem;
+  refuse_sanitized_function(what);
   if (what.called_as.empty()) what.called_as = what.path;
   if (what.stop_signal < 1 || what.stop_signal > last_signal)
     throw std::invalid_argument("`stop_signal` is not the number of a signal");

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <link.h>
+#include <sys/prctl.h>
 
 #include <algorithm>
 #include <bit>
@@ -12,7 +13,13 @@
 #include <stdexcept>
 #include <utility>
 
+#include "function_start.hpp"
 #include "piccolo/posix/detail/function_executable.hpp"
+#include "process/failed_assertion.hpp"
+
+// Defined by the library `sim`. After it, a failed assertion of a test framework calls `end_run`.
+extern "C" [[gnu::weak]] void piccolo_watch_assertions(void (*end_run)(const char* text,
+                                                                       const char* cause));
 
 namespace piccolo::posix {
 
@@ -26,18 +33,20 @@ using Initializer = void (*)(int argc, char** argv, char** environment);
 
 namespace {
 
-// Its value is the number of the function's parameters, and then its offset from `start_function`.
-constexpr const char* function_variable = "PICCOLO_FUNCTION_NODE";
+void end_run(const char* text, const char* cause) {
+  prctl(failed_assertion_option, text, cause, 0L, 0L);
+}
 
 // NOLINTBEGIN(concurrency-mt-unsafe): this does what the C library does around `main`
 void start_function(int argc, char** argv, char** environment) {
   const char* const chosen = secure_getenv(function_variable);
-  if (chosen == nullptr || *chosen == '\0') return;
+  if (chosen == nullptr || *chosen == '\0') return exit_under_memory_sanitizer();
   const auto address =
       std::bit_cast<std::intptr_t>(&start_function) + std::strtol(chosen + 1, nullptr, 10);
   unsetenv(function_variable);
   const Initializer* each = std::find(initializers_begin, initializers_end, &start_function);
   while (++each < initializers_end) (*each)(argc, argv, environment);
+  if (&piccolo_watch_assertions != nullptr) piccolo_watch_assertions(&end_run);
   std::exit(*chosen == '0' ? std::bit_cast<int (*)()>(address)()
                            : std::bit_cast<int (*)(int, char**)>(address)(argc, argv));
 }

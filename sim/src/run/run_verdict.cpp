@@ -79,8 +79,9 @@ void RunVerdict::add_to(RunResult& result, const World& world) const {
   violation.value = value_;
   result.violation = std::move(violation);
   result.is_precondition = kind_ == Kind::liveness && is_precondition(failure->rule);
-  result.is_wrong_setup =
-      kind_ == Kind::rejected || (phase_ == RunPhase::setup && kind_ == Kind::of_world);
+  const bool breaks_setup = phase_ == RunPhase::setup && kind_ == Kind::of_world &&
+                            source.origin != Failure::Origin::assertion;
+  result.is_wrong_setup = kind_ == Kind::rejected || breaks_setup;
   result.posix_only_losses = world.posix_only_losses();
 }
 

@@ -15,6 +15,7 @@
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
+#include "piccolo/os/unsupported_build.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/core_liveness.hpp"
@@ -92,6 +93,8 @@ void Simulation::Impl::call_build() {
     throw;
   } catch (const std::bad_alloc&) {
     throw;
+  } catch (const os::UnsupportedBuild& error) {
+    refusal = error.what();
   } catch (...) {
     if (!*trap.first && !TrapScope::is_in_command()) throw;
     has_build_thrown = true;
@@ -107,7 +110,11 @@ std::optional<std::string> Simulation::Impl::build() {
   if (refusal) return refusal;
   world();
   watch_clients();
-  printed_checks().attach(face, nodes);
+  try {
+    printed_checks().attach(face, nodes);  // adds the programs of the setup
+  } catch (const os::UnsupportedBuild& error) {
+    return error.what();
+  }
   cast_trusted_nodes();
   trap.on_first = [this] { fail_assertion(); };
   if (*trap.first) fail_assertion();

@@ -34,10 +34,33 @@ thread_local std::optional<TrapState> trap_state;
 void warn_of_missing_adapter(std::string_view framework) {
   const std::string text = fmt::format(
       "warning: seeds run without worker processes, and a failed assertion fails the test but not "
-      "its seed; add `#include <piccolo/sim/adapters/{}.hpp>` to one source file\n",
+      "its seed; add `#include <piccolo/sim/adapters/{}.hpp>` to one source file, which "
+      "assertions in function nodes need in order to work at all\n",
       framework);
   static_cast<void>(std::fputs(text.c_str(), stderr));
 }
+
+std::string shortened(std::string message) {
+  constexpr std::size_t bytes_max = 8192;
+  if (message.size() > bytes_max) message.replace(bytes_max, std::string::npos, "...");
+  message.erase(message.find_last_not_of(" \n") + 1);
+  return message;
+}
+
+// The trap in the process of a function node, which shares no memory with its run.
+class FunctionTrap final : public adapters::Sink {
+ public:
+  explicit FunctionTrap(void (*end_run)(const char*, const char*)) noexcept : end_run_(end_run) {}
+
+  void fail(std::string file, std::size_t line, std::string message) override {
+    const FailedAssertion failed{std::move(file), line, shortened(std::move(message))};
+    end_run_(failed.text().c_str(), failed.cause().c_str());
+  }
+  void skip(std::string_view /*reason*/) override {}
+
+ private:
+  void (*end_run_)(const char* text, const char* cause);
+};
 
 }  // namespace
 
@@ -87,10 +110,7 @@ AssertionTrap::~AssertionTrap() = default;
 
 void AssertionTrap::fail(std::string file, std::size_t line, std::string message) {
   if (*first) return;
-  constexpr std::size_t bytes_max = 8192;
-  if (message.size() > bytes_max) message.replace(bytes_max, std::string::npos, "...");
-  message.erase(message.find_last_not_of(" \n") + 1);
-  *first = FailedAssertion{std::move(file), line, std::move(message)};
+  *first = FailedAssertion{std::move(file), line, shortened(std::move(message))};
   if (on_first) on_first();
 }
 
@@ -114,3 +134,13 @@ void fail_test_for(const RunResult& run) {
 }
 
 }  // namespace piccolo::sim
+
+// `posix` calls this in the process of a function node. Its reference is weak, so the definition
+// must be in a file that each simulation links.
+extern "C" void piccolo_watch_assertions(void (*end_run)(const char* text, const char* cause));
+
+extern "C" void piccolo_watch_assertions(void (*end_run)(const char* text, const char* cause)) {
+  // It is never destroyed, because destructors of static objects can have assertions too.
+  static auto* const trap = new piccolo::sim::FunctionTrap(end_run);
+  piccolo::sim::watch_process(*trap);
+}

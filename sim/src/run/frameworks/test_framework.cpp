@@ -35,9 +35,13 @@ constexpr std::array<WithoutAdapter, adapters::framework_count> without_adapter{
      {nullptr, &is_doctest_running},
      {nullptr, &is_boost_test_running}}};
 
+const adapters::Adapter* adapter_of(std::size_t framework) {
+  const adapters::Adapter* const installed = adapters::installed.at(framework);
+  return installed != nullptr ? installed : without_adapter.at(framework).fallback;
+}
+
 const adapters::Adapter* active_adapter(std::size_t framework) {
-  const adapters::Adapter* adapter = adapters::installed.at(framework);
-  if (adapter == nullptr) adapter = without_adapter.at(framework).fallback;
+  const adapters::Adapter* const adapter = adapter_of(framework);
   return adapter != nullptr && adapter->is_active() ? adapter : nullptr;
 }
 
@@ -64,6 +68,13 @@ std::vector<const adapters::Adapter*> active_adapters() {
       active.push_back(adapter);
   }
   return active;
+}
+
+void watch_process(adapters::Sink& sink) {
+  for (std::size_t framework = 0; framework < adapters::framework_count; ++framework) {
+    if (const adapters::Adapter* const adapter = adapter_of(framework))
+      adapter->watch_process(sink);
+  }
 }
 
 std::optional<std::string_view> missing_adapter() {

@@ -36,6 +36,9 @@ std::unique_ptr<RunningTest> running_test(std::span<const std::string> arguments
 // Those of the frameworks that accept assertions now.
 std::vector<const adapters::Adapter*> active_adapters();
 
+// Calls `Adapter::watch_process` for each framework of the program.
+void watch_process(adapters::Sink& sink);
+
 // The name of a framework that is running, and whose assertions cannot be diverted.
 std::optional<std::string_view> missing_adapter();
 

@@ -7,8 +7,10 @@
 #include <cerrno>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "calls/process/processes.hpp"
+#include "process/failed_assertion.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -157,10 +159,20 @@ std::optional<SysResult> constant_option(const Call& call, int option,
   }
 }
 
+SysResult report_assertion(const Call& call, const PrctlArguments& given) {
+  constexpr std::size_t bytes_max = 64 << 10;
+  const auto text = call.string(GuestString{given.first}, bytes_max);
+  auto cause = call.string(GuestString{given.second}, bytes_max);
+  if (!text || !cause) return -EINVAL;
+  fail_as_assertion(call.process, call.thread, *text, std::move(*cause));
+}
+
 // Empty if it is no option of the thread.
 std::optional<SysResult> thread_option(const Call& call, int option, const PrctlArguments& given) {
   ThreadOptions& options = call.thread.options;
   switch (option) {
+    case failed_assertion_option:
+      return report_assertion(call, given);
     case PR_SET_NAME:
       return set_thread_name(call, given.first);
     case PR_GET_NAME:

@@ -3,6 +3,7 @@
 // Include this in one source file of a Boost.Test program, after any BOOST_TEST_MODULE. A failed
 // assertion in a simulation then fails its seed. It needs Boost 1.74 or later.
 
+#include <array>
 #include <boost/test/framework.hpp>
 #include <boost/test/output/compiler_log_formatter.hpp>
 #include <boost/test/results_collector.hpp>
@@ -10,6 +11,8 @@
 #include <boost/test/tree/observer.hpp>
 #include <boost/test/tree/test_unit.hpp>
 #include <boost/test/unit_test_log.hpp>
+#include <boost/test/unit_test_monitor.hpp>
+#include <boost/test/unit_test_parameters.hpp>
 #include <cstddef>
 #include <memory>
 #include <ostream>
@@ -103,6 +106,71 @@ class Diversion {
   std::unique_ptr<Observer> observer_;
 };
 
+using Translators = boost::detail::translator_holder_base_ptr;
+
+inline Translators& translators_of(boost::execution_monitor& monitor);
+
+// The arguments of an explicit instantiation may name private members.
+template <auto Member>
+struct Access {
+  friend Translators& translators_of(boost::execution_monitor& monitor) { return monitor.*Member; }
+};
+template struct Access<&boost::execution_monitor::m_custom_translators>;
+
+// Outside of `framework::run`, Boost.Test ignores all assertions. While this exists, `run` creates
+// no fixture, and ends with an exception as soon as its tests are in progress.
+class Interrupter final : public utf::test_observer {
+ public:
+  struct Interruption {};
+
+  Interrupter() { utf::framework::register_observer(*this); }
+  ~Interrupter() {  // NOLINT(modernize-use-override): virtual only with some compilers
+    utf::framework::deregister_observer(*this);
+    translators_ = own_translators_;
+  }
+  Interrupter(const Interrupter&) = delete;
+  Interrupter& operator=(const Interrupter&) = delete;
+
+  // Observers are ordered by priority and then by address. So this one, on the stack above `run`,
+  // follows that of `run` itself, which Boost 1.74 only initialises in its `test_start`. The global
+  // configurations have a later priority.
+  void test_start(utf::counter_t, utf::test_unit_id) override { translators_.reset(new Omitter()); }
+  void test_unit_start(const utf::test_unit&) override { throw Interruption(); }
+
+ private:
+  // Boost.Test creates each global configuration by asking the translators to call a function.
+  struct Omitter final : boost::detail::translator_holder<Interruption, void (*)(Interruption)> {
+    explicit Omitter(Translators next = {}) : translator_holder(nullptr, next) {}
+    int operator()(const boost::function<int()>&) override { return 0; }
+  };
+
+  Translators& translators_ = translators_of(utf::unit_test_monitor_t::instance());
+  Translators own_translators_ = translators_;
+};
+
+[[gnu::noinline]] inline void run_in_own_frame(const utf::test_case* test) {
+  utf::framework::run(test);
+}
+
+inline void watch_process(Sink& sink) {
+  std::string name = "function";
+  std::array<char*, 2> arguments{name.data(), nullptr};
+  int count = 1;
+  utf::runtime_config::init(count, arguments.data());
+  utf::test_case* const test = utf::make_test_case([] {}, name, __FILE__, __LINE__);
+  test->p_default_status.value = utf::test_unit::RS_ENABLED;
+  try {
+    Interrupter interrupter;
+    run_in_own_frame(test);
+  } catch (const Interrupter::Interruption&) {  // NOLINT(bugprone-empty-catch): as intended
+  }
+  [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
+  // Each assertion copies its file name into one string, which threads must not reallocate.
+  constexpr std::size_t path_max = 4096;
+  utf::unit_test_log_t::instance()
+      << utf::log::begin(std::string(path_max, ' '), 0) << utf::log::end();
+}
+
 inline bool is_active() {
   return utf::framework::test_in_progress() &&
          utf::framework::current_test_case_id() != utf::INV_TEST_UNIT_ID;
@@ -116,7 +184,8 @@ inline constexpr Adapter adapter{
     .is_active = &is_active,
     .divert = &divert,
     .test_name = [] { return utf::framework::current_test_unit().full_name(); },
-    .fail = &fail};
+    .fail = &fail,
+    .watch_process = &watch_process};
 
 inline const bool is_installed = install(Framework::boost_test, adapter);
 

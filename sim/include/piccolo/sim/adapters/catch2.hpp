@@ -26,7 +26,8 @@ inline constexpr Adapter adapter{
     .is_active = [] { return Catch::getCurrentContext().getResultCapture() != nullptr; },
     .divert = &divert,
     .test_name = [] { return Catch::getResultCapture().getCurrentTestName(); },
-    .fail = &fail};
+    .fail = &fail,
+    .watch_process = &watch_process};
 
 inline const bool is_installed = install(Framework::catch2, adapter);
 

@@ -25,7 +25,7 @@ class Sink {
   virtual void skip(std::string_view reason) = 0;
 };
 
-// The other functions are only called while `is_active` returns true.
+// Except for `watch_process`, the other functions are only called while `is_active` returns true.
 struct Adapter {
   // Whether the framework accepts assertions now.
   bool (*is_active)() = nullptr;
@@ -39,6 +39,11 @@ struct Adapter {
   void (*skip)(const std::string& reason) = nullptr;
   // How often the program runs each test. Null means once.
   int (*repetitions)() = nullptr;
+  // For the process of a function node, whose static objects exist, but whose `main` never runs.
+  // Makes the macros of the framework work for the rest of that process, and sends the failed
+  // assertions of all its threads to `sink`. It runs no test or fixture of the user, and
+  // leaves no signal handler behind.
+  void (*watch_process)(Sink& sink) = nullptr;
 };
 
 // By `Framework`; null if the program has not included that adapter.

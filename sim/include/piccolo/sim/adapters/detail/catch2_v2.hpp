@@ -8,7 +8,11 @@
 #ifndef TWOBLUECUBES_SINGLE_INCLUDE_CATCH_HPP_INCLUDED
 #include <catch2/catch.hpp>
 #endif
+#include <chrono>
+#include <iostream>
+#include <memory>
 #include <sstream>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,7 +30,7 @@ class Diversion final : public Catch::IResultCapture {
   explicit Diversion(Sink& sink) : sink_(sink) {
     Catch::getCurrentMutableContext().setResultCapture(this);
   }
-  ~Diversion() override { Catch::getCurrentMutableContext().setResultCapture(&outer_); }
+  ~Diversion() override { Catch::getCurrentMutableContext().setResultCapture(outer_); }
   Diversion(const Diversion&) = delete;
   Diversion& operator=(const Diversion&) = delete;
 
@@ -66,32 +70,39 @@ class Diversion final : public Catch::IResultCapture {
 
   // The rest is passed on.
   bool sectionStarted(const Catch::SectionInfo& info, Catch::Counts& counts) override {
-    return outer_.sectionStarted(info, counts);
+    return outer().sectionStarted(info, counts);
   }
-  void sectionEnded(const Catch::SectionEndInfo& end) override { outer_.sectionEnded(end); }
+  void sectionEnded(const Catch::SectionEndInfo& end) override { outer().sectionEnded(end); }
   void sectionEndedEarly(const Catch::SectionEndInfo& end) override {
-    outer_.sectionEndedEarly(end);
+    outer().sectionEndedEarly(end);
   }
   Catch::IGeneratorTracker& acquireGeneratorTracker(Catch::StringRef name,
                                                     const Catch::SourceLineInfo& at) override {
-    return outer_.acquireGeneratorTracker(name, at);
+    return outer().acquireGeneratorTracker(name, at);
   }
   void handleFatalErrorCondition(Catch::StringRef message) override {
-    outer_.handleFatalErrorCondition(message);
+    outer().handleFatalErrorCondition(message);
   }
-  std::string getCurrentTestName() const override { return outer_.getCurrentTestName(); }
-  const Catch::AssertionResult* getLastResult() const override { return outer_.getLastResult(); }
-  void exceptionEarlyReported() override { outer_.exceptionEarlyReported(); }
+  std::string getCurrentTestName() const override { return outer().getCurrentTestName(); }
+  const Catch::AssertionResult* getLastResult() const override { return outer().getLastResult(); }
+  void exceptionEarlyReported() override { outer().exceptionEarlyReported(); }
 #ifdef CATCH_CONFIG_ENABLE_BENCHMARKING
-  void benchmarkPreparing(const std::string& name) override { outer_.benchmarkPreparing(name); }
+  void benchmarkPreparing(const std::string& name) override { outer().benchmarkPreparing(name); }
   void benchmarkStarting(const Catch::BenchmarkInfo& info) override {
-    outer_.benchmarkStarting(info);
+    outer().benchmarkStarting(info);
   }
-  void benchmarkEnded(const Catch::BenchmarkStats<>& end) override { outer_.benchmarkEnded(end); }
-  void benchmarkFailed(const std::string& error) override { outer_.benchmarkFailed(error); }
+  void benchmarkEnded(const Catch::BenchmarkStats<>& end) override { outer().benchmarkEnded(end); }
+  void benchmarkFailed(const std::string& error) override { outer().benchmarkFailed(error); }
 #endif
 
  private:
+  Catch::IResultCapture& outer() const {
+    if (outer_ == nullptr)
+      throw std::logic_error(
+          "a function node runs no test case, so it cannot have a SECTION or GENERATE");
+    return *outer_;
+  }
+
   void fail(const Info& info, const std::string& what, Reaction& reaction) {
     has_passed_ = false;
     if (Catch::shouldSuppressFailure(info.resultDisposition)) return;
@@ -104,10 +115,48 @@ class Diversion final : public Catch::IResultCapture {
   }
 
   Sink& sink_;
-  Catch::IResultCapture& outer_ = Catch::getResultCapture();
+  Catch::IResultCapture* outer_ = Catch::getCurrentContext().getResultCapture();
   std::vector<Catch::MessageInfo> messages_;
   bool has_passed_ = false;
 };
+
+// Some macros ask for the configuration. Catch2's own class is only declared next to its `main`.
+class DefaultConfig final : public Catch::IConfig {
+ public:
+  bool allowThrows() const override { return true; }
+  std::ostream& stream() const override { return std::cout; }
+  std::string name() const override { return {}; }
+  bool includeSuccessfulResults() const override { return false; }
+  bool shouldDebugBreak() const override { return false; }
+  bool warnAboutMissingAssertions() const override { return false; }
+  bool warnAboutNoTests() const override { return false; }
+  int abortAfter() const override { return -1; }
+  bool showInvisibles() const override { return false; }
+  Catch::ShowDurations::OrNot showDurations() const override { return {}; }
+  double minDuration() const override { return -1; }  // NOLINT(det-float): of the interface
+  const Catch::TestSpec& testSpec() const override { throw std::logic_error("no test is running"); }
+  bool hasTestFilters() const override { return false; }
+  const std::vector<std::string>& getTestsOrTags() const override { return none_; }
+  Catch::RunTests::InWhatOrder runOrder() const override { return {}; }
+  unsigned rngSeed() const override { return 0; }
+  Catch::UseColour::YesOrNo useColour() const override { return {}; }
+  const std::vector<std::string>& getSectionsToRun() const override { return none_; }
+  Catch::Verbosity verbosity() const override { return Catch::Verbosity::Normal; }
+  bool benchmarkNoAnalysis() const override { return true; }
+  int benchmarkSamples() const override { return 1; }
+  // NOLINTNEXTLINE(det-float): of the interface
+  double benchmarkConfidenceInterval() const override { return 0; }
+  unsigned benchmarkResamples() const override { return 0; }
+  std::chrono::milliseconds benchmarkWarmupTime() const override { return {}; }
+
+ private:
+  std::vector<std::string> none_;
+};
+
+inline void watch_process(Sink& sink) {
+  Catch::getCurrentMutableContext().setConfig(std::make_shared<DefaultConfig>());
+  [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
+}
 
 }  // namespace piccolo::detail::adapters::for_catch2
 #endif

@@ -2,13 +2,16 @@
 
 // Part of catch2.hpp. The macros of Catch2 3 call its `RunContext` directly. A listener cannot keep
 // a failure from the reporter, which each worker process would then write to the test's report. So
-// a run replaces the reporter, and restores the counters. Both are private members: if a version of
-// Catch2 changes them, this file does not compile.
+// a run replaces the reporter, and restores the counters. A function node gets a context of its
+// own, with a test case that never runs. All three are private members: if a version of Catch2
+// changes them, this file does not compile.
 
 #include "piccolo/sim/adapters/detail/catch2_version.hpp"
 
 #if PICCOLO_CATCH2_MAJOR == 3
 #ifndef CATCH_AMALGAMATED_HPP_INCLUDED
+#include <catch2/catch_config.hpp>
+#include <catch2/catch_test_case_info.hpp>
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/internal/catch_context.hpp>
 #include <catch2/internal/catch_run_context.hpp>
@@ -30,18 +33,21 @@ using Counters = Catch::Totals;
 
 inline Catch::IEventListenerPtr& reporter_of(Catch::RunContext& context);
 inline Counters& counters_of(Catch::RunContext& context);
+inline const Catch::TestCaseHandle*& test_of(Catch::RunContext& context);
 
 // The arguments of an explicit instantiation may name private members.
-template <auto Reporter, auto Totals>
+template <auto Reporter, auto Totals, auto Test>
 struct Access {
   friend Catch::IEventListenerPtr& reporter_of(Catch::RunContext& context) {
     return context.*Reporter;
   }
   friend Counters& counters_of(Catch::RunContext& context) { return context.*Totals; }
+  friend const Catch::TestCaseHandle*& test_of(Catch::RunContext& context) { return context.*Test; }
 };
 
 #ifdef CATCH_THREAD_SUPPORT_HPP_INCLUDED
-template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_atomicAssertionCount>;
+template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_atomicAssertionCount,
+                       &Catch::RunContext::m_activeTestCase>;
 
 inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts) {
   Counters& own = counters_of(context);
@@ -53,7 +59,8 @@ inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Co
   return before;
 }
 #else
-template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_totals>;
+template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_totals,
+                       &Catch::RunContext::m_activeTestCase>;
 
 inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts) {
   return std::exchange(counters_of(context).assertions, counts);
@@ -109,6 +116,15 @@ class Diversion {
   Catch::IEventListenerPtr reporter_;
   Catch::Counts counts_ = exchange_counts(context_, {});
 };
+
+inline void watch_process(Sink& sink) {
+  static const auto* const config = new Catch::Config(Catch::ConfigData());
+  Catch::getCurrentMutableContext().setConfig(config);
+  static auto* const context =
+      new Catch::RunContext(config, Catch::Detail::make_unique<Reporter>(sink));
+  test_of(*context) = new Catch::TestCaseHandle(
+      new Catch::TestCaseInfo({}, {"function"}, {__FILE__, __LINE__}), nullptr);
+}
 
 }  // namespace piccolo::detail::adapters::for_catch2
 #endif

@@ -1,0 +1,195 @@
+// Assertions in function nodes. This file is compiled once for each framework, and has one test.
+
+// Piccolo comes first, so that it does not include an adapter by itself.
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <cstdlib>
+#include <iostream>
+#include <stdexcept>
+#include <thread>
+
+#include "piccolo/programs.hpp"
+#include "piccolo/sim/run_world.hpp"
+
+// NOLINTBEGIN(cppcoreguidelines-macro-usage): the same code for each framework
+#if defined(WITH_DOCTEST)
+#include <doctest/doctest.h>
+#define FUNCTIONS_TEST TEST_CASE("functions")
+#define SOFT(condition) CHECK(condition)
+#define FATAL(condition) REQUIRE(condition)
+#define ALWAYS_FAIL(text) FAIL_CHECK(std::string(text))
+#define THROWS(call) CHECK_THROWS(call)
+#define HARMLESS() WARN(std::string("a") == "b")
+#elif defined(WITH_BOOST_TEST)
+#include <boost/test/unit_test.hpp>
+#define FUNCTIONS_TEST BOOST_AUTO_TEST_CASE(functions)  // NOLINT(readability-identifier-naming)
+#define SOFT(condition) BOOST_TEST(condition)
+#define FATAL(condition) BOOST_REQUIRE(condition)
+#define ALWAYS_FAIL(text) BOOST_ERROR(text)
+#define THROWS(call) BOOST_CHECK_THROW(call, std::exception)
+#define HARMLESS() BOOST_WARN(std::string("a") == "b")
+#elif defined(WITH_CATCH2)
+#include "catch.hpp"
+#define FUNCTIONS_TEST TEST_CASE("functions")
+#define SOFT(condition) CHECK(condition)
+#define FATAL(condition) REQUIRE(condition)
+#define ALWAYS_FAIL(text) FAIL_CHECK(text)
+#define THROWS(call) CHECK_THROWS(call)
+#define HARMLESS() WARN("only a warning")
+#else
+#include <gmock/gmock.h>
+#define FUNCTIONS_TEST TEST(Functions, Assertions)
+#define SOFT(condition) EXPECT_TRUE(condition)
+#define FATAL(condition) ASSERT_TRUE(condition)
+#define ALWAYS_FAIL(text) ADD_FAILURE() << (text)
+#define THROWS(call) EXPECT_ANY_THROW(call)
+#define HARMLESS() SUCCEED()
+#define WITH_MOCKS
+#endif
+// NOLINTEND(cppcoreguidelines-macro-usage)
+
+namespace {
+
+using namespace piccolo;
+using namespace std::chrono_literals;
+
+#ifdef WITH_BOOST_TEST
+// A function must not get the global configurations of the tests.
+struct Configuration {
+  static inline bool exists = false;
+  Configuration() { exists = true; }
+};
+BOOST_TEST_GLOBAL_CONFIGURATION(Configuration);
+bool is_configured() { return Configuration::exists; }
+#else
+bool is_configured() { return false; }
+#endif
+
+constexpr int line_of_soft = __LINE__ + 1;
+void soft(const std::string& owner) { SOFT(owner == "bob"); }
+void fatal(int count) { FATAL(count == 2); }
+void throw_something() { throw std::runtime_error("something"); }
+
+int passes() {
+  soft("bob");
+  std::thread(&fatal, 2).join();
+  THROWS(throw_something());
+  HARMLESS();
+  std::cout << "function_cases.cpp:1: Failure\nFAILED:\nERROR: CHECK( a ) is NOT correct!\n";
+  for (const int each : {SIGTERM, SIGSEGV, SIGABRT}) SOFT((std::signal(each, SIG_DFL) == SIG_DFL));
+  SOFT(!is_configured());
+  return 0;
+}
+
+int fails() {
+  soft("alice");
+  return 0;
+}
+
+int stays() { return pause(); }
+
+using Build = std::function<void(sim::Simulation&)>;
+
+sim::RunResult run(const Build& build) {
+  const sim::WorldDescription world{"test", "", {}, build};
+  sim::Scenario scenario(world);
+  scenario.duration = 2s;
+  scenario.faults = FaultSet::none();
+  return sim::run_world(world, scenario, 1);
+}
+
+Build as_client(int (*function)()) {
+  return [function](sim::Simulation& sim) {
+    programs::add_node(sim, sim.add_host("n"), "n", &stays);
+    sim.add_client("c", posix::function_node(function));
+  };
+}
+
+void expect_failure(const Build& build, const std::string& who, const std::string& text) {
+  const sim::RunResult result = run(build);
+  const std::string got =
+      result.violation ? result.violation->invariant + ": " + result.violation->detail : "passes";
+  if (!got.starts_with("assertion: " + who + ": ") || !got.contains(text) || result.is_wrong_setup)
+    ALWAYS_FAIL("expected an assertion of " + who + " with `" + text + "`, but got " + got);
+}
+
+void check_roles() {
+  const std::string place = "function_cases.cpp:" + std::to_string(line_of_soft);
+  const auto add_server = [](sim::Simulation& sim, int (*server)(), int (*ready)()) {
+    programs::add_node(sim, sim.add_host("n"), "n", server, {.ready = ready});
+  };
+  expect_failure(as_client(&fails), "c", place + ": ");
+  SOFT(run(as_client(&fails)).violation.value_or(sim::Violation()).cause == place);
+  expect_failure([&](sim::Simulation& sim) { add_server(sim, &fails, &stays); }, "n", place);
+  expect_failure([&](sim::Simulation& sim) { add_server(sim, &stays, &fails); }, "n-ready", place);
+  expect_failure(
+      [&](sim::Simulation& sim) {
+        add_server(sim, &stays, &passes);
+        programs::add_setup(sim, &fails);
+      },
+      "setup", place);
+  expect_failure(
+      [&](sim::Simulation& sim) {
+        add_server(sim, &stays, &passes);
+        sim.add_client("c", programs::checked(sim, &passes));
+        programs::add_final(sim, &fails);
+      },
+      "final", place);
+}
+
+int fails_in_a_thread() {
+  std::thread(&fatal, 1).detach();
+  return pause();
+}
+
+int fails_in_a_child() { return fork() == 0 ? fails() : wait(nullptr) * 0; }
+
+int fails_and_is_killed() { return fails() + std::raise(SIGKILL); }
+
+int fails_without_descriptors() {
+  const rlimit none{0, 0};
+  close_range(0, ~0U, 0);
+  return setrlimit(RLIMIT_NOFILE, &none) + fails();
+}
+
+int fails_at_exit() {
+  return std::atexit([] { ALWAYS_FAIL("at the exit"); });
+}
+
+void check_places() {
+  expect_failure(as_client(&fails_in_a_thread), "c", "count == 2");
+  for (const auto function : {&fails_in_a_child, &fails_and_is_killed, &fails_without_descriptors})
+    expect_failure(as_client(function), "c", "owner == \"bob\"");
+  expect_failure(as_client(&fails_at_exit), "c", "at the exit");
+}
+
+#ifdef WITH_MOCKS
+int lacks_a_call() {
+  testing::MockFunction<void()> mock;
+  EXPECT_CALL(mock, Call());
+  return 0;
+}
+#endif
+
+int throws() {
+  throw_something();
+  return 0;
+}
+
+}  // namespace
+
+FUNCTIONS_TEST {
+  const sim::RunResult passed = run(as_client(&passes));
+  if (passed.violation) ALWAYS_FAIL(passed.violation->full_text());
+  SOFT(passed.trace_hash == run(as_client(&passes)).trace_hash);
+  check_roles();
+  check_places();
+#ifdef WITH_MOCKS
+  expect_failure(as_client(&lacks_a_call), "c", "never called");
+#endif
+  // The framework does not catch it.
+  SOFT(run(as_client(&throws)).violation.value_or(sim::Violation()).invariant == "crash");
+}
