@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "piccolo/os/coverage.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/recording_tree.hpp"
 #include "piccolo/posix/detail/packed_image.hpp"
@@ -78,6 +79,7 @@ std::optional<FirstDisk> unpack_first_disk(Unpacker& in, const posix::Executable
 std::string entry_of_trial(const std::string& key, const std::function<Trial()>& run_trial) {
   os::DiskCache& cache = os::DiskCache::of_user();
   const auto recording = std::make_shared<os::RecordingTree>(os::current_tree());
+  const unsigned covered_starts = os::covered_starts;
   const Trial trial = [&] {
     const os::TreeScope scope;
     if (cache.is_on()) os::use_tree(recording);
@@ -91,7 +93,7 @@ std::string entry_of_trial(const std::string& key, const std::function<Trial()>&
     piccolo::detail::pack_image(trial.disk->files, out);
   }
   // A file that is not frozen can have changed during the trial.
-  if (!trial.has_failed_world &&
+  if (!trial.has_failed_world && os::is_coverage_wanted() && os::covered_starts == covered_starts &&
       os::gives_same_answers(*os::current_tree(), recording->questions()))
     cache.store(key, out.bytes);
   return std::move(out.bytes);

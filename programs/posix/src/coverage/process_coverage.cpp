@@ -61,7 +61,9 @@ class ProcessCoverage::Sums {
 };
 
 ProcessCoverage::ProcessCoverage(const AddressSpace& memory)
-    : memory_(memory), sums_(Sums::of_thread()) {}
+    : memory_(memory), sums_(Sums::of_thread()) {
+  ++os::covered_starts;
+}
 
 ProcessCoverage::ProcessCoverage(const AddressSpace& memory, const ProcessCoverage& parent)
     : memory_(memory), sums_(parent.sums_) {

@@ -18,6 +18,10 @@ class WithoutCoverage {
 };
 bool is_coverage_wanted() noexcept;
 
+// Counts the programs with counters that this thread has started. A cache must not keep the result
+// of such a program, or later commands would miss its counts.
+inline thread_local unsigned covered_starts = 0;
+
 // Writes a warning to standard error, unless this process has already done so.
 void warn_of_lost_coverage(std::string_view why) noexcept;
 
