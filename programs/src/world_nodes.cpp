@@ -94,17 +94,31 @@ void WorldNodes::add_judges() {
   });
 }
 
-void WorldNodes::process_ended(ProcessId process, bool /*killed*/) {
+// If the world has switched the host off, its `ready` command has ended too.
+void WorldNodes::process_started(ProcessId process) {
+  if (taken_down_.erase(process) == 0 || recovery_ == nullptr || !simulation_.healed()) return;
+  World& world = simulation_.world();
+  world.at(world.now(), [this, process] { recovery_->ask_again(process); });
+}
+
+void WorldNodes::process_ended(ProcessId process, bool killed) {
+  if (killed) taken_down_.insert(process);
   const bool is_node = std::ranges::count(processes_.nodes, process, &RunProcesses::Node::run) > 0;
   if (is_node && simulation_.healed()) exempt_if_left_down(process);
 }
 
-// All faults end with a restart, and a server that exits is restarted within its process. So if
-// that process is gone, the world itself has taken the node down, for example to test a failover.
+// All faults end with a restart. So if a node that was killed or stopped is still gone some seconds
+// later, the world has taken it down on purpose, for example to test a failover.
 void WorldNodes::exempt_if_left_down(ProcessId node) {
   World& world = simulation_.world();
-  world.at(world.now(), [this, &world, node] {
-    if (!world.running(node)) recovery_->lower_duty(node, NodeRecovery::Duty::none);
+  const auto is_left_down = [this, &world, node] {
+    return taken_down_.contains(node) && !world.running(node);
+  };
+  if (!taken_down_.contains(node)) return;
+  const Duration wait =
+      std::min<Duration>(std::chrono::seconds(5), simulation_.facts().recovery_timeout / 2);
+  world.at(world.now() + wait, [this, is_left_down, node] {
+    if (is_left_down()) recovery_->lower_duty(node, NodeRecovery::Duty::none);
   });
 }
 

@@ -43,6 +43,8 @@ class WorldNodes final : public Observer {
   };
 
   void program_exited(ProcessId process, int code) override;
+  void process_started(ProcessId process) override;
+  void process_asked_to_stop(ProcessId process) override { taken_down_.insert(process); }
   void process_ended(ProcessId process, bool killed) override;
 
   void add_set_up(std::size_t nodes, Checks& checks);
@@ -55,6 +57,7 @@ class WorldNodes final : public Observer {
   LinePatterns patterns_{simulation_};
   RunProcesses processes_;  // only the nodes of `add_node`
   std::set<ProcessId> must_keep_running_;
+  std::set<ProcessId> taken_down_;  // killed or asked to stop since their last start
   NodeRecovery* recovery_ = nullptr;
   std::vector<Step> ready_;
   std::optional<Step> setup_;

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <array>
 #include <cstdio>
 
 #include "catch.hpp"
@@ -161,8 +162,28 @@ TEST_CASE("coroutine clients that never connect cause a warning, which changes n
     CHECK(report_of(counter_world(mistake), 3)
               .contains("warning: the clients got nowhere: no connection succeeded"));
   }
-  auto world = counter_world(Mistake::none);
-  CHECK_FALSE(report_of(world, 1, {"--fault", "1us kill db, restart in 7s"}).contains("nowhere"));
+}
+
+Task<void> gossip(Env& env) {
+  auto socket = env.network.bind_datagram(9000);
+  const auto peers = co_await env.network.resolve("db", 9000);
+  std::array<std::byte, 8> buffer{};
+  if (!socket || !peers) co_return;
+  const std::string greeting = "hello";
+  co_await socket->send_to(greeting, peers->front());
+  co_await socket->receive_from(buffer);
+  co_await env.clock.sleep_for(1h);
+}
+
+TEST_CASE("datagrams between nodes do not count as a connection of a client") {
+  sim::WorldDescription world{"gossip", "", {}, nullptr};
+  world.build = [](sim::Simulation& sim) {
+    for (const char* name : {"db", "peer"}) sim.add_node(sim.add_host(name), name, &gossip);
+    sim.add_client("c", [&seen = sim.keep<Seen>()](Env& env) {
+      return keep_asking(env, Mistake::wrong_port, seen);
+    });
+  };
+  CHECK(report_of(world, 3, {"--faults", "none"}).contains("no connection succeeded"));
 }
 
 TEST_CASE("with --strict, only the kinds of faults that the user has chosen need an effect") {

@@ -69,6 +69,13 @@ class DataLoss(ControlsTest):
         self.expect(0, ["replay", "1", "--control", "data-loss", "--faults", "none"], "control: all nodes restart")
         self.expect(2, ["replay", "1", "--control", "dataloss"], "--control: `dataloss` is not valid")
 
+    def test_a_server_without_so_reuseaddr_starts_again(self):
+        self.write("server.pl", 'use IO::Socket::INET; my $s = IO::Socket::INET->new(LocalPort => 80, Listen => 9) or die;\n'
+                   'while (my $c = $s->accept) { print $c "ok\\n"; close $c }\n')
+        ask = "perl -MIO::Socket::INET -e 'print readline(IO::Socket::INET->new(q(db:80)) || die)'"
+        sections = '[node.db]\nrun = "perl server.pl"\n' + client(f"while sleep 1; do {ask} && echo @acked w 1; done")
+        self.campaign(6, sections, "`@acked w` still passes", final=f"{ask} && echo @has w 1")
+
     def test_a_plain_test_suite_gets_none(self):
         suite = REDIS + client(f"{DB} PING", "must_succeed = true")
         self.assertNotIn("control", self.campaign(0, suite, more=self.TEN))

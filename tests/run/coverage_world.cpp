@@ -23,6 +23,8 @@ Task<void> start_coroutine(Env& /*env*/) {
 void build(sim::Simulation& simulation) {
   simulation.add_node(simulation.add_host("a"), "a", posix::function_node(&serve));
   simulation.add_client("b", &start_coroutine);
+  // This gives the campaign a control run, which must not count.
+  simulation.eventually("anything", std::chrono::seconds(1), [] { return true; });
 }
 
 }  // namespace

@@ -28,6 +28,7 @@ int serve(int /*argc*/, char** argv) {
     std::cerr << "the file `pid` exists\n";
     return 1;
   }
+  ::sync();
   if (!is_first_start && flaw == "hangs") return ::pause();
   while (!take_lock()) std::this_thread::sleep_for(1ms);
   const bool exits = flaw.starts_with("exits with ") && ::access("exited", F_OK) != 0;
@@ -105,6 +106,21 @@ TEST(Recovery, NothingIsRequiredOfANodeThatStaysDownOnPurpose) {
   EXPECT_EQ(result.exit_code(), 0) << result.report();
 }
 
+TEST(Recovery, ANodeThatTheWorldStartsAgainIsJudged) {
+  const auto power_cycle = [](sim::Simulation& sim) {
+    sim.at_heal([&world = sim.world()] {
+      world.power_off(0);
+      world.at(world.now() + 100ms, [&world] {
+        world.power_on(0);
+        world.start(0);
+      });
+    });
+  };
+  expect_silent_pass(campaign("none", "", {.ready = &is_ready}, power_cycle));
+  expect_outcome(campaign("hangs", "", {.ready = &is_ready}, power_cycle), 2,
+                 "`db becomes ready` fails even without faults");
+}
+
 TEST(Recovery, TheWorldMayHaveACheckOfTheSameName) {
   const auto own_check = [](sim::Simulation& sim) {
     sim.always("db becomes ready", [] { return true; });
@@ -129,9 +145,28 @@ TEST(Exits, AFaultExplainsAnExit) {
   expect_silent_pass(campaign("exits with 1", a_kill, {.must_keep_running = true}));
   const auto own_fault = [](sim::Simulation& sim) {
     World& world = sim.world();
-    world.at(TimePoint(1s), [&world] { world.inject(Crash{0}).heal(); });
+    world.at(TimePoint(1s), [&world] { world.restart(0); });
   };
-  expect_silent_pass(campaign("exits with 1", "", {.must_keep_running = true}, own_fault));
+  for (const char* fault : {"", "1s kill other, restart in 100ms"})
+    expect_silent_pass(campaign("exits with 1", fault, {.must_keep_running = true}, own_fault));
+}
+
+TEST(Exits, RandomFaultsDoNotHideANodeThatAlwaysExits) {
+  const auto with_faults = [](bool must_keep_running) {
+    const auto build = [must_keep_running](sim::Simulation& sim) {
+      const auto gives_up = [] {
+        std::this_thread::sleep_for(40s);
+        return 1;
+      };
+      programs::add_node(sim, sim.add_host("db"), "db", gives_up,
+                         {.must_keep_running = must_keep_running});
+    };
+    const auto result = sim::check(build, 2, {"--duration", "60s"});
+    return Outcome{result.exit_code(), result.report()};
+  };
+  expect_outcome(with_faults(false), 0,
+                 "warning: in a control run without faults, db exited with 1");
+  expect_outcome(with_faults(true), 6, "FAILED: the faults hide a failure");
 }
 
 TEST(Controls, TheChecksOfNodesDoNotHideABlindCondition) {
@@ -139,6 +174,17 @@ TEST(Controls, TheChecksOfNodesDoNotHideABlindCondition) {
   const auto blind = [](sim::Simulation& sim) { sim.eventually("blind", 1s, [] { return true; }); };
   expect_outcome(campaign("none", a_kill, {.ready = &is_ready, .must_keep_running = true}, blind),
                  0, "warning: `blind` is met even if all nodes stay down");
+}
+
+TEST(Controls, AControlRunCannotSkipTheTest) {
+  const auto skips_if_down = [](sim::Simulation& sim) {
+    sim.eventually("up", 1s, [&sim] { return sim.world().running(0); });
+    sim.at_heal([&sim] {
+      if (!sim.world().running(0)) GTEST_SKIP();
+    });
+  };
+  expect_silent_pass(campaign("none", "", {}, skips_if_down));
+  EXPECT_FALSE(testing::Test::IsSkipped());
 }
 
 // `ready` creates a file in the setup. The server creates another one later, and reports when.

@@ -17,11 +17,9 @@ struct DiskAccess {
   }
   static Host& host(World& world, HostId id) { return world.impl_->host(id); }
   static Process& process(World& world, ProcessId id) { return world.impl_->process(id); }
-  static void remove_disk_if_idle(World& world, HostId id) {
+  static void remove_disk_if_off(World& world, HostId id) {
     Host& host = world.impl_->host(id);
-    if (std::ranges::any_of(host.processes,
-                            [](const Process& each) { return each.alive != nullptr; }))
-      return;
+    if (host.up) return;
     for (Process& each : world.impl_->processes) {
       if (each.files == host.files) each.files = nullptr;
     }
@@ -65,7 +63,7 @@ void restore_volume(std::shared_ptr<Volume>& files, const DiskImage& image) {
 }  // namespace
 
 void restore_image(World& world, HostId host, const DiskImage& image) {
-  DiskAccess::remove_disk_if_idle(world, host);
+  DiskAccess::remove_disk_if_off(world, host);
   restore_volume(DiskAccess::files(world, host), image);
 }
 
@@ -76,7 +74,7 @@ void detail::note_first_start(World& world, HostId host) {
 
 void restore_image_of_process(World& world, ProcessId process, const DiskImage& image) {
   Process& target = DiskAccess::process(world, process);
-  if (target.alive == nullptr) target.files = nullptr;
+  if (!DiskAccess::host(world, target.host).up) target.files = nullptr;
   restore_volume(target.files, image);
 }
 

@@ -14,8 +14,7 @@
 
 namespace piccolo::programs {
 
-// The name of the counter for exits of nodes that a fault has excused.
-inline constexpr std::string_view excused_exits_counter = "exits of nodes after faults";
+using piccolo::detail::excused_exits_counter;
 
 class ProgramErrors final : public Observer {
  public:

@@ -24,13 +24,27 @@ WorldExits::WorldExits(sim::Simulation& simulation, const RunProcesses& processe
     simulation_.facts().judged_exits.insert(node.run);
 }
 
+void WorldExits::process_asked_to_stop(ProcessId process) {
+  interrupted_.insert(world_.process_host(process));
+}
+
+void WorldExits::process_ended(ProcessId process, bool killed) {
+  if (killed) interrupted_.insert(world_.process_host(process));
+}
+
+void WorldExits::count(std::string_view counter, std::uint64_t& exits) {
+  if (exits++ == 0) simulation_.counter(std::string(counter), [&exits] { return exits; });
+}
+
 void WorldExits::program_exited(ProcessId process, int code) {
   const auto node = std::ranges::find(processes_.nodes, process, &RunProcesses::Node::run);
   if (node == processes_.nodes.end() || world_.failure()) return;
   const ProgramState& program = states_.of(process);
-  if (program.is_stopping || waits_for_others(*node) ||
-      excuses_.excuses_exit(world_.process_host(process)) || has_unplanned_fault())
-    return;
+  if (program.is_stopping || waits_for_others(*node)) return;
+  const HostId host = world_.process_host(process);
+  if (excuses_.excuses_exit(host) || has_unplanned_fault(host))
+    return count(piccolo::detail::excused_exits_counter, excused_);
+  count(piccolo::detail::unexplained_exits_counter, unexplained_);
   const std::string& name = world_.process_name(process);
   if (strict_.contains(process)) {
     const std::string invariant = name + " keeps running";
@@ -46,7 +60,8 @@ void WorldExits::program_exited(ProcessId process, int code) {
                            "true` makes this a failure",
                            name, program.describe_exit()),
        .seed = world_.seed(),
-       .pattern = fmt::format("exit code {} of {}", code, name)});
+       .pattern = fmt::format("{}: code {} of {}", piccolo::detail::unexplained_exits_counter, code,
+                              name)});
 }
 
 // Services often exit at their start, until their database is up.
@@ -56,9 +71,11 @@ bool WorldExits::waits_for_others(const RunProcesses::Node& node) const {
   return traffic.has_failed_to_connect && !is_up;
 }
 
-// The code of a world can inject faults itself, and the hosts outside a healthy subset stay faulty.
-// Nothing records whom these faults concern, so they explain any exit.
-bool WorldExits::has_unplanned_fault() const {
+// The code of a world can stop programs and inject faults itself, and the hosts outside a healthy
+// subset stay faulty. Nothing records whom such a fault concerns, so it explains any exit.
+bool WorldExits::has_unplanned_fault(HostId host) const {
+  const auto was_interrupted = [this](HostId each) { return interrupted_.contains(each); };
+  if (std::ranges::any_of(connections_.dependencies_of(host), was_interrupted)) return true;
   const auto is_faulty = [this](const RunProcesses::Node& each) {
     return !simulation_.is_healthy(world_.process_host(each.run));
   };
@@ -66,8 +83,8 @@ bool WorldExits::has_unplanned_fault() const {
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     const bool is_harmless = kind == FaultKind::preempt || kind == FaultKind::action;
-    if (!is_harmless && world_.fault_counts()[kind].injected > 0 &&
-        std::ranges::count(simulation_.facts().faults, kind, &BegunFault::kind) == 0)
+    const auto planned = std::ranges::count(simulation_.facts().faults, kind, &BegunFault::kind);
+    if (!is_harmless && std::cmp_greater(world_.fault_counts()[kind].injected, planned))
       return true;
   }
   return false;

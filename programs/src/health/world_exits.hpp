@@ -4,8 +4,10 @@
 // and may exit whenever a fault explains that, by the rules of `piccolo run`. Any other exit causes
 // a warning, or fails the seed if the world has asked for that.
 
+#include <cstdint>
 #include <functional>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "connections.hpp"
@@ -26,10 +28,13 @@ class WorldExits final : public Observer {
              std::function<void(ProcessId)> warned);
 
  private:
+  void process_asked_to_stop(ProcessId process) override;
+  void process_ended(ProcessId process, bool killed) override;
   void program_exited(ProcessId process, int code) override;
 
+  void count(std::string_view counter, std::uint64_t& exits);
   bool waits_for_others(const RunProcesses::Node& node) const;
-  bool has_unplanned_fault() const;
+  bool has_unplanned_fault(HostId host) const;
 
   sim::Simulation& simulation_;
   World& world_;
@@ -40,6 +45,9 @@ class WorldExits final : public Observer {
   Traffic traffic_{world_};
   Connections connections_{world_};
   Excuses excuses_{simulation_, processes_, connections_};
+  std::set<HostId> interrupted_;  // a process on them was killed or asked to stop
+  std::uint64_t excused_ = 0;
+  std::uint64_t unexplained_ = 0;
   std::set<std::pair<ProcessId, int>> listed_;  // nodes and their exit codes
 };
 

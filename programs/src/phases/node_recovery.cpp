@@ -109,6 +109,13 @@ bool NodeRecovery::has_stayed_up(ProcessId node) {
   return true;
 }
 
+void NodeRecovery::ask_again(ProcessId node) {
+  const auto found = std::ranges::find(nodes_, node, &RunProcesses::Node::run);
+  if (found != nodes_.end() && found->ready && awaited_.contains(*found->ready) &&
+      !world_.running(*found->ready))
+    ask_if_ready(*found);
+}
+
 void NodeRecovery::ask_if_ready(const RunProcesses::Node& node) {
   if (!node.ready) return;
   world_.start(*node.ready);

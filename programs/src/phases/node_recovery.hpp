@@ -44,6 +44,8 @@ class NodeRecovery final : public Observer {
   void lower_duty(ProcessId node, Duty duty);
   // Call it when the faults end.
   void begin();
+  // Starts the `ready` command of this node, if it has not succeeded yet and is not running.
+  void ask_again(ProcessId node);
   bool are_ready() const noexcept { return awaited_.empty() && restarting_.empty(); }
 
  private:

@@ -12,6 +12,7 @@ void CommandExtension::test_checks(const WorldDescription& world, const Scenario
   constexpr DataLossControl how{.runs_max = 10, .if_stateless = "unset `storage`"};
   if (scenario.storage) test_data_loss(world, scenario, campaign, how, totals);
   test_liveness(world, scenario, campaign, totals);
+  test_exits(world, scenario, campaign, totals);
 }
 
 const CommandExtension& commands_of(const WorldDescription& world) {

@@ -25,7 +25,7 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   const auto flags = std::make_shared<Flags>();
   add_world_flags(*command, *flags, program.worlds);
   add_seed_or_repro(*command, flags->seed, *flags);
-  add_control_flag(*command, *flags);
+  add_control_flag(*command, *flags, program.worlds);
   add_log_flags(*command, flags->log);
   add_output_flags(*command, *flags);
   add_export_flags(*command, flags->exports, program.worlds);

@@ -347,11 +347,10 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
   add("--shrink-budget", flags.shrink_budget,
       "CPU time that each worker spends on shrinking one failure group for --out", "TIME",
       flags.shrink_budget);
-  command.add_flag(
-      "--strict", flags.strict,
-      "Exit with 6 if no client printed a check or exited with 0, a printed check "
-      "cannot fail, a fault kind that you chose had no effect, a `sometimes` condition "
-      "never held, or a program used an unsimulated feature");
+  command.add_flag("--strict", flags.strict,
+                   "Exit with 6 if no client printed a check or exited with 0, a printed check "
+                   "cannot fail, a fault kind that an option or scenario chose had no effect, a "
+                   "`sometimes` condition never held, or a program used an unsimulated feature");
   const auto warn = [] {
     fmt::print(stderr, "warning: --isolate is deprecated: worker processes are the default\n");
   };

@@ -67,6 +67,7 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   const bool runs_programs = policy_of(*chosen.world).runs_programs();
   head.has_default_faults = !runs_programs && !chosen.has_chosen_faults;
   head.has_optional_faults = runs_programs || head.has_default_faults;
+  head.control_option = chosen.control_option;
   head.subject = subject_of(chosen);
   head.known = chosen.scenario.known;
   return head;

@@ -18,7 +18,6 @@
 #include "results/stored_flags.hpp"
 #include "run/control_run.hpp"
 #include "scenario/words.hpp"
-#include "search/controls.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -165,14 +164,20 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   return with_current_names(text);
 }
 
+std::string control_option_of(std::span<const WorldDescription> worlds) {
+  return unless_parameter("--control", "--control-run", worlds);
+}
+
 void choose_control(const std::string& text, ChosenWorld& chosen) {
   const auto found = find_name(text, control_names);
-  if (!found)
-    throw UsageError(
-        fmt::format("--control: `{}` is not valid; {}", one_line(text), found.error()));
-  const auto control = static_cast<Scenario::Control>(*found);
-  chosen.scenario = with_control(std::move(chosen.scenario), control);
-  chosen.flags += (chosen.flags.empty() ? "" : " ") + flags_of_control(*chosen.world, control);
+  if (!found) {
+    throw UsageError(fmt::format("{}: `{}` is not valid; {}", chosen.control_option, one_line(text),
+                                 found.error()));
+  }
+  chosen.scenario =
+      with_control(std::move(chosen.scenario), static_cast<Scenario::Control>(*found));
+  chosen.flags += fmt::format("{}{} {}", chosen.flags.empty() ? "" : " ", chosen.control_option,
+                              control_names.at(*found));
 }
 
 std::string range_text(const Parameter& parameter) {
@@ -290,12 +295,12 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
   command.set_help_flag("-h,--help", "Print this help");
 }
 
-void add_control_flag(args::Command& command, WorldFlags& flags) {
-  const bool is_taken = command.get_option_no_throw(std::string(control_option)) != nullptr;
+void add_control_flag(args::Command& command, WorldFlags& flags,
+                      std::span<const WorldDescription> worlds) {
   command
-      .add_option(std::string(is_taken ? other_control_option : control_option), flags.control,
-                  "Repeat a control run of a campaign: data-loss (all nodes lose their data) or "
-                  "nodes-down (they are killed for good)")
+      .add_option(control_option_of(worlds), flags.control,
+                  "Repeat a control run of a campaign: data-loss (all nodes lose their data), "
+                  "nodes-down (they are killed for good) or no-faults")
       ->type_name("KIND")
       ->default_str("none");
 }
@@ -342,6 +347,7 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   }
   chosen.flags = flags_again(flags, chosen, worlds.size() > 1);
   if (flags.nearby) choose_nearby_run(*flags.nearby, chosen);
+  chosen.control_option = control_option_of(worlds);
   if (flags.control) choose_control(*flags.control, chosen);
   return chosen;
 }

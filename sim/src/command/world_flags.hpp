@@ -48,8 +48,9 @@ void add_world_choice_flags(args::Command& command, WorldFlags& flags,
 // All of them.
 void add_world_flags(args::Command& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds);
-// For the commands that show one run. Call it after `add_world_flags`.
-void add_control_flag(args::Command& command, WorldFlags& flags);
+// For the commands that show one run.
+void add_control_flag(args::Command& command, WorldFlags& flags,
+                      std::span<const WorldDescription> worlds);
 // The name for a renamed option: `old_name` if one of the worlds has a parameter `name`.
 std::string unless_parameter(const std::string& name, const std::string& old_name,
                              std::span<const WorldDescription> worlds);
@@ -65,7 +66,8 @@ struct ChosenWorld {
   std::optional<std::string> file = {};  // that was read: piccolo.toml, or that of --config
   bool is_bundle = false;
   ExtensionFlags of_extensions = {};
-  bool has_chosen_faults = false;  // an option or a file has set the kinds of faults
+  std::string control_option = "--control";  // a parameter of a world can have that name
+  bool has_chosen_faults = false;            // an option or a file has set the kinds of faults
 };
 
 // Only the file of `flags.scenario`, which can be a bundle. Throws UsageError.

@@ -416,7 +416,8 @@ std::string replay_command(const CampaignHead& head, std::uint64_t seed) {
 }
 
 std::string control_text(const CampaignHead& head, const RunWarning& warning) {
-  const std::string words = fmt::format("replay {} {}", warning.seed.value_or(0), warning.pattern);
+  const std::string words = fmt::format("replay {} {} {}", warning.seed.value_or(0),
+                                        head.control_option, shell_word(warning.pattern));
   return fmt::format("{}\n  replay: {}", warning.text, command_with(head, words));
 }
 

@@ -95,8 +95,6 @@ std::vector<RunWarning> warnings_in(const Json& list) {
                         each.at("only_if_always").get<bool>()});
     warnings.back().kind = kind_in<RunWarning::Kind>(each, warning_kinds);
     warnings.back().pattern = each.value("pattern", "");
-    if (warnings.back().kind == RunWarning::Kind::control)
-      warnings.back().pattern = one_line(warnings.back().pattern);
     if (!each.contains("kind")) migrate_kind(warnings.back());
     warnings.back().is_refusal = each.value("not_simulated", false);
     warnings.back().is_expected = each.value("expected", false);

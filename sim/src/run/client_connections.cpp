@@ -1,5 +1,7 @@
 #include "run/client_connections.hpp"
 
+#include <algorithm>
+
 namespace piccolo::sim {
 
 void ClientConnections::listening(ProcessId process, const Endpoint& local) {
@@ -24,13 +26,18 @@ void ClientConnections::datagram_sent(ProcessId process, const Endpoint& to) {
     failures_.datagram_sent(process, to);
 }
 
-void ClientConnections::datagram_received(const Endpoint& from) {
-  has_connected_ = has_connected_ || !from.address.canonical().is_loopback();
+void ClientConnections::datagram_received(ProcessId process, const Endpoint& from) {
+  const Address sender = from.address.canonical();
+  if (has_connected_ || sender.is_loopback()) return;
+  has_datagram_arrived_ = true;
+  has_connected_ = std::ranges::any_of(clients_, [&](ProcessId client) {
+    return client == process ||
+           world_.host_address(world_.process_host(client), sender.family()) == sender;
+  });
 }
 
-std::optional<bool> ClientConnections::have_succeeded(bool have_worked) const {
-  if (!failures_.has_any()) return std::nullopt;
-  if (has_connected_ || have_worked) return true;
+std::optional<bool> ClientConnections::have_succeeded() const {
+  if (has_connected_) return true;
   return failures_.were_prevented_by_faults() ? std::nullopt : std::optional(false);
 }
 

@@ -23,7 +23,7 @@ class ClientConnections {
  public:
   // The first `nodes` processes run on the hosts of nodes. The world must outlive this.
   ClientConnections(const World& world, std::size_t nodes, std::set<ProcessId> clients) noexcept
-      : clients_(std::move(clients)), failures_(world, nodes) {}
+      : world_(world), clients_(std::move(clients)), failures_(world, nodes) {}
 
   // The events of `Observer`.
   void listening(ProcessId process, const Endpoint& local);
@@ -32,14 +32,16 @@ class ClientConnections {
   void name_unknown(ProcessId process);
   void opened(ProcessId process) { has_connected_ = has_connected_ || clients_.contains(process); }
   void datagram_sent(ProcessId process, const Endpoint& to);
-  void datagram_received(const Endpoint& from);
+  void datagram_received(ProcessId process, const Endpoint& from);
   void settled() {
     if (!has_connected_) failures_.look_for_datagram_sockets();
   }
 
-  // Whether the clients have reached a server, or `have_worked` in another way. It is empty if the
-  // run cannot tell, because no client has tried, or because faults may have prevented it.
-  std::optional<bool> have_succeeded(bool have_worked) const;
+  // Whether any program has received a datagram from another host.
+  bool has_datagram_arrived() const noexcept { return has_datagram_arrived_; }
+  bool have_tried() const noexcept { return failures_.has_any(); }
+  // Whether the clients have reached a server. It is empty if faults may have prevented that.
+  std::optional<bool> have_succeeded() const;
 
  private:
   // After a connection has succeeded, it only matters that a client has tried at all.
@@ -47,9 +49,11 @@ class ClientConnections {
     return !(has_connected_ && failures_.has_any()) && clients_.contains(process);
   }
 
+  const World& world_;
   std::set<ProcessId> clients_;
   FailedConnects failures_;
   bool has_connected_ = false;
+  bool has_datagram_arrived_ = false;
 };
 
 }  // namespace piccolo::sim

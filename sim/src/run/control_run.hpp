@@ -15,12 +15,13 @@
 namespace piccolo::sim {
 
 // The values of `--control`, in the order of `Scenario::Control`.
-inline constexpr std::array<std::string_view, 3> control_names{"none", "data-loss", "nodes-down"};
+inline constexpr std::array<std::string_view, 4> control_names{"none", "data-loss", "nodes-down",
+                                                               "no-faults"};
 // This counter of a run is 1 if the control did its harm. Otherwise a pass says nothing.
 inline constexpr std::string_view effective_control_counter = "controls that took effect";
 
 // The scenario of a control run. A data loss comes on top of the seed's own faults, because a calm
-// run may have nothing to lose. When the nodes stay down, there are no other faults.
+// run may have nothing to lose. The other controls have no faults.
 Scenario with_control(Scenario scenario, Scenario::Control control);
 
 // Create it with `Simulation::keep` when the setup has ended, before the clients start.

@@ -10,8 +10,9 @@ DiskSnapshot::DiskSnapshot(World& world, const std::vector<ProcessId>& nodes) : 
   }
 }
 
-// The hosts keep their power, so their kernels close the connections. Otherwise a client without
-// timeouts would hang, in a world that has no such faults, and could not notice the loss.
+// The processes are killed first, so that their kernels close the connections. Otherwise a client
+// without timeouts would hang, in a world that has no power losses, and could not notice anything.
+// The power cycle then frees the ports, which a server without `SO_REUSEADDR` needs.
 void DiskSnapshot::restart_nodes() const {
   std::vector<ProcessId> restarted;
   for (ProcessId each = 0; each < world_.process_count(); ++each) {
@@ -19,8 +20,15 @@ void DiskSnapshot::restart_nodes() const {
     if (of_nodes_.contains(each) || (is_on_host && world_.running(each))) restarted.push_back(each);
   }
   for (const ProcessId each : restarted) world_.terminate(each);
-  for (const auto& [host, image] : of_hosts_) restore_image(world_, host, image);
-  for (const auto& [node, image] : of_nodes_) restore_image_of_process(world_, node, image);
+  for (const auto& [host, image] : of_hosts_) {
+    const bool has_power = world_.powered(host);
+    world_.power_off(host);
+    restore_image(world_, host, image);
+    for (const auto& [node, storage] : of_nodes_) {
+      if (world_.process_host(node) == host) restore_image_of_process(world_, node, storage);
+    }
+    if (has_power) world_.power_on(host);
+  }
   for (const ProcessId each : restarted) world_.start(each);
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "faults/suite_pass.hpp"
@@ -16,6 +17,11 @@
 namespace piccolo::detail {
 
 inline constexpr Duration default_recovery_timeout = std::chrono::minutes(1);
+
+// The counters for the exits of nodes that a fault has excused, and for those of a C++ world that
+// nothing explains. The `pattern` of a warning about one of the latter begins with that name.
+inline constexpr std::string_view excused_exits_counter = "exits of nodes after faults";
+inline constexpr std::string_view unexplained_exits_counter = "exits of nodes without a fault";
 
 struct BegunFault {
   FaultKind kind = FaultKind::refuse;

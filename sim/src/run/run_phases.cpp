@@ -72,7 +72,7 @@ class Run final : PausedRun {
     if (sim_.facts.lists_requests) sim_.activity.list_requests_in(sim_.facts.requests);
     if (sim_.set_up && !set_up()) return false;
     sim_.phase = RunPhase::faults;
-    if (sim_.scenario.control != Scenario::Control::none) add_control();
+    add_control();
     for (const ProcessId process : sim_.processes) world_.start(process);
     if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
     sim_.activity.report_to(
@@ -90,6 +90,8 @@ class Run final : PausedRun {
   }
 
   void add_control() {
+    using enum Scenario::Control;
+    if (sim_.scenario.control != data_loss && sim_.scenario.control != nodes_down) return;
     std::vector<ProcessId> nodes = sim_.processes;
     std::erase_if(nodes, [this](ProcessId each) { return sim_.output.is_client(each); });
     sim_.face.keep<ControlRun>(sim_.face, sim_.scenario.control, std::move(nodes), scene_.duration);

@@ -16,20 +16,21 @@ void Simulation::Impl::watch_clients() {
   for (ProcessId each = 0; each < count; ++each) {
     if (each >= nodes || (count == nodes && output.is_client(each))) clients.insert(each);
   }
-  connections_.emplace(*the_world, nodes, std::move(clients));
+  if (!clients.empty()) connections_.emplace(*the_world, nodes, std::move(clients));
 }
 
+// Exit code 6 needs more evidence than a warning: nothing at all may have worked.
 void Simulation::Impl::count_connection(RunTotals& totals) {
-  if (!connections_) return;
-  const bool is_required = static_cast<bool>(facts.have_clients_worked);
-  const std::optional<bool> is_met =
-      connections_->have_succeeded(is_required && facts.have_clients_worked());
-  if (!is_met) return;
-  if (is_required) {
-    face.require_in_some_run(std::string(no_connection_complaint), [met = *is_met] { return met; });
-  } else {
-    (*is_met ? totals.runs_with_connection : totals.runs_without_connection) = 1;
+  if (!connections_ || !connections_->have_tried()) return;
+  const std::optional<bool> is_met = connections_->have_succeeded();
+  if (!facts.have_clients_worked) {
+    if (is_met) (*is_met ? totals.runs_with_connection : totals.runs_without_connection) = 1;
+    return;
   }
+  const bool has_worked = facts.have_clients_worked() || connections_->has_datagram_arrived();
+  if (!is_met && !has_worked) return;
+  face.require_in_some_run(std::string(no_connection_complaint),
+                           [met = has_worked || is_met.value_or(false)] { return met; });
 }
 
 void Simulation::Impl::listening(ProcessId process, const Endpoint& local) {
@@ -67,10 +68,10 @@ void Simulation::Impl::datagram_sent(ProcessId process, const Endpoint& /*from*/
   if (connections_) connections_->datagram_sent(process, to);
 }
 
-void Simulation::Impl::datagram_received(ProcessId /*process*/, const Endpoint& from,
+void Simulation::Impl::datagram_received(ProcessId process, const Endpoint& from,
                                          const Endpoint& /*to*/,
                                          std::span<const std::byte> /*data*/) {
-  if (connections_) connections_->datagram_received(from);
+  if (connections_) connections_->datagram_received(process, from);
 }
 
 }  // namespace piccolo::sim

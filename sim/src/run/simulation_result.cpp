@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "run/check_names.hpp"
+#include "run/control_run.hpp"
 #include "run/failure_words.hpp"
 #include "run/printed_checks.hpp"
 #include "run/replica_groups.hpp"
@@ -110,13 +111,16 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   return result;
 }
 
-// A crash or a check of Piccolo says nothing about the checks of the world.
+// A failure before the loss, a crash or a check of Piccolo says nothing about the checks of the
+// world.
 void Simulation::Impl::mark_check_that_noticed_loss(RunResult& result) const {
   const std::string& failed = result.violation->invariant;
   const auto is_built_in = [&failed](const Eventually& each) {
     return each.name == failed && !each.is_declared;
   };
-  if (!is_from(*result.violation, Failure::Origin::check) ||
+  const NamedCount lost{std::string(effective_control_counter), 1};
+  if (std::ranges::count(result.totals.counters, lost) == 0 ||
+      !is_from(*result.violation, Failure::Origin::check) ||
       std::ranges::any_of(eventuals, is_built_in))
     return;
   for (RunTotals::Check& each : result.totals.checks)

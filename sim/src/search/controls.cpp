@@ -10,8 +10,10 @@
 #include <vector>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/os/coverage.hpp"
 #include "run/control_run.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/run_facts.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::sim {
@@ -23,14 +25,20 @@ std::optional<CampaignResult> run_controls(const WorldDescription& world, const 
                                            Scenario::Control control, std::uint64_t runs,
                                            const CampaignOptions& campaign) {
   if (!campaign.fork || !TrapScope().traps_all()) return std::nullopt;
+  const os::WithoutCoverage uncounted;
   CampaignOptions options;
   options.seeds = {campaign.seeds.first, campaign.seeds.first + runs - 1};
   options.jobs = campaign.jobs;
   options.failures_max = 1;
-  options.time_budget = campaign.time_budget;
+  if (campaign.time_budget) options.time_budget = *campaign.time_budget / 4;
   options.seed_patience = campaign.seed_patience;
   options.interrupted = campaign.interrupted;
   return run_seeds(world, with_control(scenario, control), options);
+}
+
+std::uint64_t count_of(std::string_view counter, const RunTotals& totals) {
+  const auto found = std::ranges::find(totals.counters, counter, &NamedCount::name);
+  return found == totals.counters.end() ? 0 : found->value;
 }
 
 // The number of runs in which the control did its harm, or 0 unless all runs have passed. A known
@@ -38,18 +46,16 @@ std::optional<CampaignResult> run_controls(const WorldDescription& world, const 
 std::uint64_t unnoticed_runs(const CampaignResult& result) {
   const RunTotals& totals = result.totals;
   if (result.failed > 0 || totals.runs < result.planned || totals.runs_with_known > 0) return 0;
-  const auto found =
-      std::ranges::find(totals.counters, effective_control_counter, &NamedCount::name);
-  return found == totals.counters.end() ? 0 : found->value;
+  return count_of(effective_control_counter, totals);
 }
 
-RunWarning control_warning(std::string text, const WorldDescription& world,
-                           Scenario::Control control, std::uint64_t seed, const RunTotals& totals) {
+RunWarning control_warning(std::string text, Scenario::Control control, std::uint64_t seed,
+                           const RunTotals& totals) {
   return {.text = std::move(text),
           .runs = totals.runs,
           .seed = seed,
           .kind = RunWarning::Kind::control,
-          .pattern = flags_of_control(world, control)};
+          .pattern = std::string(control_names.at(std::to_underlying(control)))};
 }
 
 // Copies what the runs have shown about the checks.
@@ -69,13 +75,6 @@ void learn_from(const RunTotals& controls, RunTotals& totals) {
 
 }  // namespace
 
-std::string flags_of_control(const WorldDescription& world, Scenario::Control control) {
-  const bool is_taken =
-      std::ranges::count(world.parameters, control_option.substr(2), &Parameter::name) > 0;
-  return fmt::format("{} {}", is_taken ? other_control_option : control_option,
-                     control_names.at(std::to_underlying(control)));
-}
-
 void test_data_loss(const WorldDescription& world, const Scenario& scenario,
                     const CampaignOptions& campaign, const DataLossControl& how,
                     RunTotals& totals) {
@@ -94,7 +93,7 @@ void test_data_loss(const WorldDescription& world, const Scenario& scenario,
       "back older writes, or {} if the nodes keep nothing",
       runs, runs == 1 ? "" : "s", how.if_stateless);
   totals.warnings.push_back(
-      control_warning(std::move(text), world, control, campaign.seeds.first, totals));
+      control_warning(std::move(text), control, campaign.seeds.first, totals));
   totals.warnings.back().is_remark = how.is_note;
 }
 
@@ -113,7 +112,36 @@ void test_liveness(const WorldDescription& world, const Scenario& scenario,
       fmt::format("{} {} met even if all nodes stay down; ask for new work, with `at_heal`",
                   fmt::join(names, ", "), names.size() == 1 ? "is" : "are");
   totals.warnings.push_back(
-      control_warning(std::move(text), world, control, campaign.seeds.first, totals));
+      control_warning(std::move(text), control, campaign.seeds.first, totals));
+}
+
+void test_exits(const WorldDescription& world, const Scenario& scenario,
+                const CampaignOptions& campaign, RunTotals& totals) {
+  using piccolo::detail::excused_exits_counter;
+  using piccolo::detail::unexplained_exits_counter;
+  constexpr auto control = Scenario::Control::no_faults;
+  if (scenario.listed || scenario.faults.empty() || count_of(excused_exits_counter, totals) == 0)
+    return;
+  const auto result = run_controls(world, scenario, control, 1, campaign);
+  if (!result || count_of(unexplained_exits_counter, result->totals) == 0) return;
+  const std::uint64_t seed = campaign.seeds.first;
+  bool has_warned = false;
+  for (const RunWarning& each : result->totals.warnings) {
+    if (!each.pattern.starts_with(unexplained_exits_counter)) continue;
+    has_warned = true;
+    const bool is_new =
+        std::ranges::count(totals.warnings, each.pattern, &RunWarning::pattern) == 0;
+    if (!is_new) continue;
+    totals.warnings.push_back(
+        control_warning("in a control run without faults, " + each.text, control, seed, totals));
+    return;
+  }
+  if (has_warned || result->groups.empty()) return;
+  const Violation& failure = *result->groups.front().quickest.violation;
+  totals.requirements.push_back(
+      {fmt::format("the faults hide a failure: `replay {} --control no-faults` fails `{}`: {}",
+                   seed, failure.invariant, failure.headline()),
+       totals.runs, 0, seed, false});
 }
 
 }  // namespace piccolo::sim

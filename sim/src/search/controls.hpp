@@ -7,19 +7,11 @@
 // A control run may well crash, so there are none unless the campaign has worker processes.
 
 #include <cstdint>
-#include <string>
 #include <string_view>
 
 #include "piccolo/sim/campaign.hpp"
 
 namespace piccolo::sim {
-
-// The name of the option that replays a control run. A parameter of the world can have the first.
-inline constexpr std::string_view control_option = "--control";
-inline constexpr std::string_view other_control_option = "--control-run";
-
-// "--control data-loss"
-std::string flags_of_control(const WorldDescription& world, Scenario::Control control);
 
 struct DataLossControl {
   std::uint64_t runs_max = 0;     // at most ten
@@ -35,5 +27,10 @@ void test_data_loss(const WorldDescription& world, const Scenario& scenario,
 // If the world has `eventually` conditions, kills all nodes for good, and warns if that run passes.
 void test_liveness(const WorldDescription& world, const Scenario& scenario,
                    const CampaignOptions& campaign, RunTotals& totals);
+
+// Random faults can begin early in every seed, and then excuse a node that always exits by itself.
+// So if they have excused an exit, this runs one seed without them, and reports its exits.
+void test_exits(const WorldDescription& world, const Scenario& scenario,
+                const CampaignOptions& campaign, RunTotals& totals);
 
 }  // namespace piccolo::sim

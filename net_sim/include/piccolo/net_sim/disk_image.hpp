@@ -31,10 +31,10 @@ void make_durable(World& world, HostId host);
 DiskImage take_image(World& world, HostId host);
 // The same for the `Env::storage` of a program in C++, which has a directory of its own.
 DiskImage take_image_of_process(World& world, ProcessId process);
-// Gives the host these files, all durable. If a program has used its disk, no process of the host
-// may be running, and the disk is replaced.
+// Gives the host these files, all durable. If a program has used its disk, the host must be without
+// power, and the disk is replaced.
 void restore_image(World& world, HostId host, const DiskImage& image);
-// The same for the `Env::storage` of a program in C++, which must not be running if it has used it.
+// The same for the `Env::storage` of a program in C++.
 void restore_image_of_process(World& world, ProcessId process, const DiskImage& image);
 
 struct ChangedFile {

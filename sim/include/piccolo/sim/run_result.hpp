@@ -97,7 +97,7 @@ struct RunWarning {
     other,
     guard_off,      // real system calls of nodes cannot be noticed; shown with `--strict`
     refuted_known,  // a failure matches `pattern`, but does not need its faults
-    control,        // a control run has passed; `seed` and the options in `pattern` replay it
+    control,        // a control run has passed; `seed` and `pattern`, its kind, replay it
   };
 
   std::string text;        // one line; that of a real system call has more, with its stack

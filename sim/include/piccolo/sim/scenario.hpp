@@ -74,11 +74,12 @@ struct Scenario {
     bool operator==(const Branch&) const = default;
   };
 
-  // A control run does so much harm to the nodes that the checks of a sound test fail.
+  // A control run tests the test. Most do so much harm to the nodes that sound checks must fail.
   enum class Control : std::uint8_t {
     none,
     data_loss,   // halfway through the fault phase, all nodes restart without their data
     nodes_down,  // after a fifth of the fault phase, all nodes are killed for good
+    no_faults,   // no fault can excuse a node that exits by itself
   };
 
   // The defaults of the world.
@@ -137,7 +138,7 @@ struct Scenario {
   std::uint32_t passes = 0;
   // For Piccolo's own components, and not in files. If it is set, half of the seeds are paced.
   std::shared_ptr<const piccolo::detail::SuitePass> measured_pass = nullptr;
-  Control control = Control::none;  // for Piccolo's own components, and not in files
+  Control control = Control::none;  // commands set it for their control runs; not in files
 
   bool operator==(const Scenario&) const = default;
 };

@@ -120,7 +120,7 @@ void add_debug_command(args::Command& app, int& exit_code, const Application& pr
       ->allow_extra_args(false);
   add_world_flags(*command, *flags, program.worlds);
   add_seed_or_repro(*command, flags->seed, *flags);
-  add_control_flag(*command, *flags);
+  add_control_flag(*command, *flags, program.worlds);
   command
       ->add_option("GDB_OPTION", flags->gdb_options,
                    "After `--`: gdb options, such as `-batch -ex backtrace`")

@@ -115,6 +115,7 @@ void AssertionTrap::fail(std::string file, std::size_t line, std::string message
 }
 
 void AssertionTrap::skip(std::string_view reason) {
+  if (!may_skip_test) return;
   SkipRequest& request = *trap_state->skip;
   if (!request.is_made.exchange(true))
     reason.copy(request.reason.data(), request.reason.size() - 1);

@@ -64,6 +64,7 @@ class AssertionTrap final : private piccolo::detail::adapters::Sink {
   const std::shared_ptr<std::optional<FailedAssertion>> first =
       std::make_shared<std::optional<FailedAssertion>>();
   std::function<void()> on_first;  // may be empty
+  bool may_skip_test = true;       // not in a control run
 
  private:
   void fail(std::string file, std::size_t line, std::string message) override;
