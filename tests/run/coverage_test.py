@@ -80,6 +80,22 @@ class Coverage(RunTest):
         self.replay("./p kill")
         self.assertEqual(self.count(), 3)
 
+    def test_an_older_program_leaves_the_counts_of_the_new_one(self):
+        self.build("gcc", "-O0")
+        shutil.copy("p", "old")
+        self.build("gcc", "-O2")
+        self.assertIn("belongs to a newer build", self.replay("./p kill; ./old kill"))
+        self.assertEqual(self.count(), 3)
+
+    def test_files_stay_below_the_prefix_and_links_are_not_followed(self):
+        self.build("gcc", "-fprofile-dir=/../outside")
+        self.replay("./p kill", env=os.environ | {"GCOV_PREFIX": str(Path("prefix").resolve())})
+        self.assertEqual([each.parts[0] for each in Path().rglob("*.gcda")], ["prefix"])
+        self.build()
+        Path("p.gcda").symlink_to("victim")
+        self.assertIn(WARNING, self.replay("./p kill"))
+        self.assertFalse(Path("victim").exists())
+
     def test_what_is_lost_gets_one_warning(self):
         campaign = ["--seeds", "1..4", "--jobs", "2", "--shard", "none", *CALM, *node("./p kill")]
         self.build()

@@ -399,9 +399,7 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   read_root(*root, world, scenario, reading);
   if (world != nullptr) format_of(*world).finish_reading(*root, source_name, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));
-  const TomlValue* const faults = root->find("faults");
-  return LoadedScenario{world, std::move(scenario),
-                        faults != nullptr && faults->find("kinds") != nullptr};
+  return LoadedScenario{world, std::move(scenario)};
 }
 
 std::vector<ScenarioKey> scenario_keys() {

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
@@ -24,6 +25,7 @@ namespace {
 using GcdaWords = std::vector<std::uint32_t>;
 
 constexpr std::uint32_t gcda_magic = 0x6763'6461;
+constexpr std::uint32_t gcno_magic = 0x6763'6e6f;
 constexpr std::uint32_t function_tag = 0x0100'0000;
 constexpr std::uint32_t first_counter_tag = 0x01a1'0000;
 constexpr std::uint32_t counter_tag_step = 0x2'0000;
@@ -123,19 +125,35 @@ std::string prepare_gcda_path(std::string path) {
   for (; levels > 0 && path.find('/', 1) != std::string::npos; --levels)
     path.erase(0, path.find('/', 1));
   if (prefix.empty()) prefix = ".";
-  path = prefix + (path.starts_with('/') ? "" : "/") + path;
+  // Without its `..`, which would lead out of the prefix.
+  path = prefix + (std::filesystem::path("/") / path).lexically_normal().string();
   std::error_code ignored;  // opening the file reports it
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
   return path;
 }
 
-GcdaWords lock_and_read_gcda(int file) {
+// Whether the object has been compiled again since the program was built. Its new .gcno file then
+// has another stamp, and gcov could not use the program's counts.
+bool is_outdated(const CoveredUnit& unit, const std::string& gcda_path) {
+  const std::string path = std::filesystem::path(gcda_path).replace_extension(".gcno");
+  const os::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  std::array<std::uint32_t, 3> header{};  // the magic number, the version and the stamp
+  return file.valid() && ::read(file.get(), header.data(), sizeof header) == sizeof header &&
+         header[0] == gcno_magic && header[2] != unit.stamp;
+}
+
+// Empty if it is another kind of file.
+std::optional<GcdaWords> lock_and_read_gcda(int file) {
   struct flock whole{};
   whole.l_type = F_WRLCK;
   // Like libgcov, this continues on a file system without locks.
   os::again_if_interrupted([&] { return ::fcntl(file, F_OFD_SETLKW, &whole); });
   struct stat status{};
   if (::fstat(file, &status) != 0) os::throw_errno("fstat");
+  if (!S_ISREG(status.st_mode)) return std::nullopt;
+  std::uint32_t magic = gcda_magic;
+  if (::pread(file, &magic, sizeof magic, 0) < 0) os::throw_errno("pread");
+  if (magic != gcda_magic) return std::nullopt;
   GcdaWords words((static_cast<std::size_t>(status.st_size) + 3) / 4);
   os::read_at(file, 0, {reinterpret_cast<char*>(words.data()), 4 * words.size()});
   return words;
@@ -146,11 +164,19 @@ GcdaWords lock_and_read_gcda(int file) {
 void add_to_gcda_file(const CoveredUnit& unit, const Counts& counts, std::uint32_t runs) {
   const std::string path = prepare_gcda_path(unit.path);
   try {
-    const os::FileDescriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
+    if (is_outdated(unit, path)) {
+      return os::warn_of_lost_coverage(
+          fmt::format("`{}` belongs to a newer build than the program; build the program again, or "
+                      "set GCOV_PREFIX",
+                      path));
+    }
+    constexpr int flags = O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
+    const os::FileDescriptor file(::open(path.c_str(), flags, 0666));
     if (!file.valid()) os::throw_errno("open");
-    const GcdaWords old = lock_and_read_gcda(file.get());
-    if (!old.empty() && old.front() != gcda_magic)
+    const std::optional<GcdaWords> content = lock_and_read_gcda(file.get());
+    if (!content)
       return os::warn_of_lost_coverage(fmt::format("`{}` is not a gcov file; remove it", path));
+    const GcdaWords& old = *content;
     std::optional<GcdaWords> words = GcdaMerger(unit, old).merge(counts, runs);
     if (!words) words = GcdaMerger(unit, {}).merge(counts, runs);
     const std::string_view bytes(reinterpret_cast<const char*>(words.value().data()),

@@ -10,8 +10,9 @@
 namespace piccolo::posix {
 
 // `runs` is the number of processes that the counts are from. A file of another compilation is
-// replaced. GCOV_PREFIX and GCOV_PREFIX_STRIP of this process change the path. If the file cannot
-// be written, the user gets a warning.
+// replaced, unless the .gcno file beside it shows that the program is the outdated one. GCOV_PREFIX
+// and GCOV_PREFIX_STRIP of this process change the path. If the file cannot be written, the user
+// gets a warning.
 void add_to_gcda_file(const CoveredUnit& unit, const Counts& counts, std::uint32_t runs);
 
 }  // namespace piccolo::posix

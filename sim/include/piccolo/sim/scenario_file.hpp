@@ -21,7 +21,6 @@ namespace piccolo::sim {
 struct LoadedScenario {
   const WorldDescription* world = nullptr;  // an element of `worlds`
   Scenario scenario;
-  bool has_fault_kinds = false;  // the file sets `kinds`, even if to the default of the world
 };
 
 // Larger files are rejected.
