@@ -174,6 +174,17 @@ int lacks_a_call() {
 }
 #endif
 
+#ifdef WITH_BOOST_TEST
+int runs_a_test() {
+  namespace utf = boost::unit_test;
+  utf::test_case* const test =
+      utf::make_test_case([] { SOFT(is_configured()); }, "own", __FILE__, __LINE__);
+  test->p_default_status.value = utf::test_unit::RS_ENABLED;
+  utf::framework::run(test);
+  return fails();
+}
+#endif
+
 int throws() {
   throw_something();
   return 0;
@@ -189,6 +200,9 @@ FUNCTIONS_TEST {
   check_places();
 #ifdef WITH_MOCKS
   expect_failure(as_client(&lacks_a_call), "c", "never called");
+#endif
+#ifdef WITH_BOOST_TEST
+  expect_failure(as_client(&runs_a_test), "c", "owner == \"bob\"");
 #endif
   // The framework does not catch it.
   SOFT(run(as_client(&throws)).violation.value_or(sim::Violation()).invariant == "crash");

@@ -72,8 +72,8 @@ std::vector<const adapters::Adapter*> active_adapters() {
 
 void watch_process(adapters::Sink& sink) {
   for (std::size_t framework = 0; framework < adapters::framework_count; ++framework) {
-    if (const adapters::Adapter* const adapter = adapter_of(framework))
-      adapter->watch_process(sink);
+    const adapters::Adapter* const adapter = adapter_of(framework);
+    if (adapter != nullptr && adapter->watch_process != nullptr) adapter->watch_process(sink);
   }
 }
 

@@ -106,6 +106,7 @@ class Diversion {
   std::unique_ptr<Observer> observer_;
 };
 
+#ifdef __cpp_exceptions
 using Translators = boost::detail::translator_holder_base_ptr;
 
 inline Translators& translators_of(boost::execution_monitor& monitor);
@@ -152,6 +153,28 @@ class Interrupter final : public utf::test_observer {
   utf::framework::run(test);
 }
 
+// If the function runs tests itself, Boost.Test takes that for a nested run, and does not create
+// the global configurations. So at the first test, this begins a full run, and interrupts it again.
+class Configurator final : public utf::test_observer {
+ public:
+  explicit Configurator(const utf::test_case* empty) : empty_(empty) {
+    utf::framework::register_observer(*this);
+  }
+
+  void test_unit_start(const utf::test_unit& unit) override {
+    if (&unit == empty_) throw Interrupter::Interruption();
+    if (std::exchange(has_configured_, true)) return;
+    try {
+      utf::framework::run(empty_, false);
+    } catch (const Interrupter::Interruption&) {  // NOLINT(bugprone-empty-catch): as intended
+    }
+  }
+
+ private:
+  const utf::test_case* empty_;
+  bool has_configured_ = false;
+};
+
 inline void watch_process(Sink& sink) {
   std::string name = "function";
   std::array<char*, 2> arguments{name.data(), nullptr};
@@ -165,11 +188,15 @@ inline void watch_process(Sink& sink) {
   } catch (const Interrupter::Interruption&) {  // NOLINT(bugprone-empty-catch): as intended
   }
   [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
+  [[maybe_unused]] static const auto* const configurator = new Configurator(test);
   // Each assertion copies its file name into one string, which threads must not reallocate.
   constexpr std::size_t path_max = 4096;
   utf::unit_test_log_t::instance()
       << utf::log::begin(std::string(path_max, ' '), 0) << utf::log::end();
 }
+#else
+inline constexpr void (*watch_process)(Sink&) = nullptr;
+#endif
 
 inline bool is_active() {
   return utf::framework::test_in_progress() &&
@@ -185,7 +212,7 @@ inline constexpr Adapter adapter{
     .divert = &divert,
     .test_name = [] { return utf::framework::current_test_unit().full_name(); },
     .fail = &fail,
-    .watch_process = &watch_process};
+    .watch_process = watch_process};
 
 inline const bool is_installed = install(Framework::boost_test, adapter);
 

@@ -42,7 +42,7 @@ struct Adapter {
   // For the process of a function node, whose static objects exist, but whose `main` never runs.
   // Makes the macros of the framework work for the rest of that process, and sends the failed
   // assertions of all its threads to `sink`. It runs no test or fixture of the user, and
-  // leaves no signal handler behind.
+  // leaves no signal handler behind. Null if it needs exceptions, and the adapter has none.
   void (*watch_process)(Sink& sink) = nullptr;
 };
 

@@ -9,10 +9,10 @@
 #include <catch2/catch.hpp>
 #endif
 #include <chrono>
+#include <cstdlib>
 #include <iostream>
 #include <memory>
 #include <sstream>
-#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,6 +20,11 @@
 #include "piccolo/sim/adapters/detail/adapter.hpp"
 
 namespace piccolo::detail::adapters::for_catch2 {
+
+[[noreturn]] inline void abort_without_test_case() {
+  std::cerr << "a function node runs no test case, so it cannot have a SECTION or GENERATE\n";
+  std::abort();
+}
 
 class Diversion final : public Catch::IResultCapture {
  public:
@@ -97,9 +102,7 @@ class Diversion final : public Catch::IResultCapture {
 
  private:
   Catch::IResultCapture& outer() const {
-    if (outer_ == nullptr)
-      throw std::logic_error(
-          "a function node runs no test case, so it cannot have a SECTION or GENERATE");
+    if (outer_ == nullptr) abort_without_test_case();
     return *outer_;
   }
 
@@ -134,7 +137,7 @@ class DefaultConfig final : public Catch::IConfig {
   bool showInvisibles() const override { return false; }
   Catch::ShowDurations::OrNot showDurations() const override { return {}; }
   double minDuration() const override { return -1; }  // NOLINT(det-float): of the interface
-  const Catch::TestSpec& testSpec() const override { throw std::logic_error("no test is running"); }
+  const Catch::TestSpec& testSpec() const override { abort_without_test_case(); }
   bool hasTestFilters() const override { return false; }
   const std::vector<std::string>& getTestsOrTags() const override { return none_; }
   Catch::RunTests::InWhatOrder runOrder() const override { return {}; }
