@@ -196,6 +196,7 @@ TEST_CASE("with --strict, only the kinds of faults that the user has chosen need
   };
   CHECK_FALSE(report_of(world).contains("had no effect"));
   CHECK(sim::check(world, 10, {"--strict", "--faults", "all"}).exit_code() == 6);
+  CHECK(sim::check(world, 10, {"--strict", "--scenario", "the-works"}).exit_code() == 6);
   world.faults = FaultSet::parse("kill,hup").value();
   CHECK(report_of(world).contains("warning: hup had no effect"));
   CHECK(sim::check(world, 10, {"--strict", "--faults", "kill,hup"}).exit_code() == 6);

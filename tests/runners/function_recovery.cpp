@@ -131,7 +131,8 @@ TEST(Recovery, TheWorldMayHaveACheckOfTheSameName) {
 
 TEST(Exits, AnExitWithoutAFaultWarnsOrFailsWhateverItsCode) {
   for (const std::string code : {"0", "1"}) {
-    for (const char* fault : {"", "1s kill other, restart in 100ms"}) {
+    for (const char* fault :
+         {"", "1s kill other, restart in 100ms", "1s partition db <-> other for 1s"}) {
       expect_outcome(campaign("exits with " + code, fault), 0,
                      "warning: db exited with " + code + ", after `giving up`, and no fault");
       expect_outcome(campaign("exits with " + code, fault, {.must_keep_running = true}), 1,

@@ -44,9 +44,9 @@ void WorldExits::program_exited(ProcessId process, int code) {
   const HostId host = world_.process_host(process);
   if (excuses_.excuses_exit(host) || has_unplanned_fault(host))
     return count(piccolo::detail::excused_exits_counter, excused_);
-  count(piccolo::detail::unexplained_exits_counter, unexplained_);
   const std::string& name = world_.process_name(process);
   if (strict_.contains(process)) {
+    count(piccolo::detail::forbidden_exit_counter, forbidden_);
     const std::string invariant = name + " keeps running";
     simulation_.facts().subjects[invariant] = process;
     return simulation_.violated(
@@ -60,8 +60,8 @@ void WorldExits::program_exited(ProcessId process, int code) {
                            "true` makes this a failure",
                            name, program.describe_exit()),
        .seed = world_.seed(),
-       .pattern = fmt::format("{}: code {} of {}", piccolo::detail::unexplained_exits_counter, code,
-                              name)});
+       .pattern =
+           fmt::format("{}with {} of {}", piccolo::detail::unexplained_exit_pattern, code, name)});
 }
 
 // Services often exit at their start, until their database is up.
@@ -83,9 +83,7 @@ bool WorldExits::has_unplanned_fault(HostId host) const {
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     const bool is_harmless = kind == FaultKind::preempt || kind == FaultKind::action;
-    const auto planned = std::ranges::count(simulation_.facts().faults, kind, &BegunFault::kind);
-    if (!is_harmless && std::cmp_greater(world_.fault_counts()[kind].injected, planned))
-      return true;
+    if (!is_harmless && simulation_.facts().has_unplanned(kind)) return true;
   }
   return false;
 }

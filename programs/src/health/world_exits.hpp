@@ -47,7 +47,7 @@ class WorldExits final : public Observer {
   Excuses excuses_{simulation_, processes_, connections_};
   std::set<HostId> interrupted_;  // a process on them was killed or asked to stop
   std::uint64_t excused_ = 0;
-  std::uint64_t unexplained_ = 0;
+  std::uint64_t forbidden_ = 0;
   std::set<std::pair<ProcessId, int>> listed_;  // nodes and their exit codes
 };
 

@@ -274,7 +274,7 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
   add_fault_flags(command, flags, worlds.front().faults);
   add("--file-system", flags.file_system,
       "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)", "MODEL",
-      "posix; ext4-xfs for unchanged programs");
+      "posix; ext4-xfs for executables and functions");
   add("--swarm", flags.swarm,
       "Let each seed use a random subset of the fault kinds, with random rates: on or off",
       "SWITCH", "off");
@@ -315,12 +315,7 @@ ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescriptio
             .flags = {},
             .is_bundle = true};
   auto loaded = load_scenario(*flags.scenario, flags.world ? std::span(&named, 1) : worlds);
-  if (loaded) {
-    return {.world = loaded->world,
-            .scenario = std::move(loaded->scenario),
-            .flags = {},
-            .has_chosen_faults = loaded->has_fault_kinds};
-  }
+  if (loaded) return ChosenWorld{loaded->world, std::move(loaded->scenario), {}};
   if (const auto other = load_scenario(*flags.scenario, worlds)) {
     throw UsageError(one_line(
         fmt::format("--world: the scenario is for the world `{}`; omit --world or --scenario",
@@ -341,7 +336,8 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   protect_inputs(chosen);
   set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
-  chosen.has_chosen_faults |= flags.faults || chosen.scenario.listed;
+  chosen.has_chosen_faults =
+      flags.faults || chosen.scenario.listed || chosen.scenario.stated.fault_kinds;
   if (const auto complaint = complaint_about(*chosen.world, chosen.scenario)) {
     throw UsageError(one_line(*complaint));  // otherwise, a NUL would end the message
   }

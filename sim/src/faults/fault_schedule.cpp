@@ -242,9 +242,21 @@ void FaultSchedule::begin(Entry& entry, TimePoint until) {
   for (Fault& part : entry.parts) {
     if (const auto settle = rules_of(part.kind).settle) settle(part, world_);
     if (listener_ != nullptr) listener_->fault_began(part, until);
+    const FaultCounts before = world_.fault_counts();
     Injected injected = resolver_ == nullptr ? rules_of(part.kind).inject(world_, part)
                                              : resolver_->inject(world_, part);
     entry.injected.push_back(std::move(injected));
+    count_injections(part.kind, before);
+  }
+}
+
+// A fault that waits for a message or a write is only counted by the world when that comes.
+void FaultSchedule::count_injections(FaultKind of_fault, const FaultCounts& before) noexcept {
+  const FaultCounts& after = world_.fault_counts();
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const std::uint64_t more = after[kind].injected - before[kind].injected;
+    injections_[index] += kind == of_fault ? std::max<std::uint64_t>(more, 1) : more;
   }
 }
 

@@ -3,6 +3,7 @@
 // Injects the faults of a plan into a world, at their times or at steps of its programs.
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <optional>
 #include <set>
@@ -52,6 +53,11 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void set_phase_end(Duration end) noexcept { phase_end_ = TimePoint(scene_.duration = end); }
   // Those whose `Moment` has not come, or came after the fault phase.
   FaultPlan missed() const;
+  // How much of `FaultCount::injected` its faults account for. One fault can count several times,
+  // as for both directions of a link.
+  std::uint64_t injections_of(FaultKind kind) const noexcept {
+    return injections_[static_cast<std::size_t>(kind)];
+  }
   // The probes that faults have named, and that came in time.
   const std::set<std::string>& met_probes() const noexcept { return met_; }
 
@@ -110,6 +116,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void begin_without_moment(Entry& entry);
   void begin_now(Entry& entry);
   void begin(Entry& entry, TimePoint until);
+  void count_injections(FaultKind of_fault, const FaultCounts& before) noexcept;
   void end(Entry& entry);
 
   World& world_;
@@ -118,6 +125,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   TimePoint horizon_;  // the latest time that was limited by `phase_end_`, or could have been
   TimePoint paused_until_;
   Families dropped_ = 0;
+  std::array<std::uint64_t, fault_kinds> injections_{};
   Listener* const listener_;
   FaultResolver* const resolver_;
   std::deque<Entry> entries_;     // actions refer to its elements

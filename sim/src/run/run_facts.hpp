@@ -18,10 +18,12 @@ namespace piccolo::detail {
 
 inline constexpr Duration default_recovery_timeout = std::chrono::minutes(1);
 
-// The counters for the exits of nodes that a fault has excused, and for those of a C++ world that
-// nothing explains. The `pattern` of a warning about one of the latter begins with that name.
+// The counter for the exits of nodes that a fault has excused.
 inline constexpr std::string_view excused_exits_counter = "exits of nodes after faults";
-inline constexpr std::string_view unexplained_exits_counter = "exits of nodes without a fault";
+// In a C++ world, this counter is 1 if the exit of a node has failed the run.
+inline constexpr std::string_view forbidden_exit_counter = "forbidden exits of nodes";
+// The beginning of `RunWarning::pattern` for an exit that nothing explains.
+inline constexpr std::string_view unexplained_exit_pattern = "unexplained exit ";
 
 struct BegunFault {
   FaultKind kind = FaultKind::refuse;
@@ -60,6 +62,8 @@ struct RunFacts {
   // ---- set by the run ----
 
   std::vector<BegunFault> faults;  // in the order of their beginning
+  // Whether more faults of this kind were injected than the plan has begun.
+  std::function<bool(FaultKind)> has_unplanned;
   // Ends all faults, and begins none for so long. Not for observers.
   std::function<void(Duration)> pause_faults;
   // As `Simulation::require_in_some_run`, for a requirement with a kind.

@@ -63,6 +63,10 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
       frames_before(frame_pool::live_blocks()) {
   options.link = policy.runs_programs() ? fast_link(drawn_link) : drawn_link;
   trap.may_skip_test = scenario.control == Scenario::Control::none;
+  facts.has_unplanned = [this](FaultKind kind) {
+    return the_world->fault_counts()[kind].injected >
+           (schedule ? schedule->injections_of(kind) : 0);
+  };
   facts.pause_faults = [this](Duration time) { pause_faults(time); };
   facts.require = [this](Requirement requirement, Condition is_met) {
     evidence.require_in_some_run(std::move(requirement), std::move(is_met));

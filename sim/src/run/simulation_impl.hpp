@@ -170,8 +170,9 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void datagram_received(ProcessId, const Endpoint& from, const Endpoint&,
                          std::span<const std::byte>) override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
+  // The files that a build with `--coverage` writes at each exit would crowd out the program's own.
   void disk_lost(ProcessId, std::string_view what) override {
-    begun_faults_.lost(what, the_world->now());
+    if (!what.contains(".gcda`")) begun_faults_.lost(what, the_world->now());
   }
   void disk_damaged(ProcessId, std::string_view what) override {
     begun_faults_.damaged(what, the_world->now());

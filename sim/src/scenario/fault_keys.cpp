@@ -276,6 +276,7 @@ void read_faults(const TomlValue& section, Scenario& scenario, Reading& reading)
   const bool listed = section.find("list") != nullptr;
   // The sections of single kinds check whether the kind is enabled.
   if (const TomlValue* const kinds = section.find("kinds")) read_entry(*kinds, scenario, reading);
+  scenario.stated.fault_kinds = section.find("kinds") != nullptr;
   for (const TomlValue& entry : section.items) {
     if (listed && entry.key != "list" && entry.key != "hosts_max" && entry.key != "preempt") {
       reading.problems.report(

@@ -117,31 +117,30 @@ void test_liveness(const WorldDescription& world, const Scenario& scenario,
 
 void test_exits(const WorldDescription& world, const Scenario& scenario,
                 const CampaignOptions& campaign, RunTotals& totals) {
-  using piccolo::detail::excused_exits_counter;
-  using piccolo::detail::unexplained_exits_counter;
   constexpr auto control = Scenario::Control::no_faults;
-  if (scenario.listed || scenario.faults.empty() || count_of(excused_exits_counter, totals) == 0)
+  if (scenario.listed || scenario.faults.empty() ||
+      count_of(piccolo::detail::excused_exits_counter, totals) == 0)
     return;
   const auto result = run_controls(world, scenario, control, 1, campaign);
-  if (!result || count_of(unexplained_exits_counter, result->totals) == 0) return;
+  if (!result) return;
   const std::uint64_t seed = campaign.seeds.first;
-  bool has_warned = false;
-  for (const RunWarning& each : result->totals.warnings) {
-    if (!each.pattern.starts_with(unexplained_exits_counter)) continue;
-    has_warned = true;
-    const bool is_new =
-        std::ranges::count(totals.warnings, each.pattern, &RunWarning::pattern) == 0;
-    if (!is_new) continue;
+  const auto warn = [&](const std::string& text) {
     totals.warnings.push_back(
-        control_warning("in a control run without faults, " + each.text, control, seed, totals));
-    return;
+        control_warning("in a control run without faults, " + text, control, seed, totals));
+  };
+  if (count_of(piccolo::detail::forbidden_exit_counter, result->totals) > 0 && result->failed > 0) {
+    const Violation& failure = *result->groups.front().quickest.violation;
+    totals.requirements.push_back(
+        {fmt::format("the faults hide a failure of `{}`", failure.invariant), totals.runs, 0,
+         seed});
+    return warn(fmt::format("`{}` fails: {}", failure.invariant, failure.headline()));
   }
-  if (has_warned || result->groups.empty()) return;
-  const Violation& failure = *result->groups.front().quickest.violation;
-  totals.requirements.push_back(
-      {fmt::format("the faults hide a failure: `replay {} --control no-faults` fails `{}`: {}",
-                   seed, failure.invariant, failure.headline()),
-       totals.runs, 0, seed, false});
+  const auto is_new_exit = [&totals](const RunWarning& each) {
+    return each.pattern.starts_with(piccolo::detail::unexplained_exit_pattern) &&
+           std::ranges::count(totals.warnings, each.pattern, &RunWarning::pattern) == 0;
+  };
+  const auto found = std::ranges::find_if(result->totals.warnings, is_new_exit);
+  if (found != result->totals.warnings.end()) warn(found->text);
 }
 
 }  // namespace piccolo::sim

@@ -29,7 +29,8 @@ void test_liveness(const WorldDescription& world, const Scenario& scenario,
                    const CampaignOptions& campaign, RunTotals& totals);
 
 // Random faults can begin early in every seed, and then excuse a node that always exits by itself.
-// So if they have excused an exit, this runs one seed without them, and reports its exits.
+// So if they have excused an exit, this runs one seed without them, and warns of its exits. As in
+// `piccolo run`, the campaign is not tested if such an exit fails that seed.
 void test_exits(const WorldDescription& world, const Scenario& scenario,
                 const CampaignOptions& campaign, RunTotals& totals);
 

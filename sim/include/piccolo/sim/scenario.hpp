@@ -82,6 +82,13 @@ struct Scenario {
     no_faults,   // no fault can excuse a node that exits by itself
   };
 
+  // What a file has stated, even if it is the default. That does not change any run.
+  struct Stated {
+    bool fault_kinds = false;
+
+    bool operator==(const Stated&) const noexcept { return true; }
+  };
+
   // The defaults of the world.
   explicit Scenario(const WorldDescription& world)
       : parameters(world.parameters), faults(world.faults), storage(world.storage) {}
@@ -139,6 +146,7 @@ struct Scenario {
   // For Piccolo's own components, and not in files. If it is set, half of the seeds are paced.
   std::shared_ptr<const piccolo::detail::SuitePass> measured_pass = nullptr;
   Control control = Control::none;  // commands set it for their control runs; not in files
+  Stated stated = {};
 
   bool operator==(const Scenario&) const = default;
 };
