@@ -21,10 +21,10 @@ OPTIONS = {
     "sim": WORLD | LISTED | CAMPAIGN,
     "replay": WORLD | LISTED | EXPORTS | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none",
                                 "--break": "none", "--nearby": "none", "--nearby-runs": None, "--follow": "none",
-                                "--seed-timeout": "none"},
+                                "--seed-timeout": "none", "--control": "none"},
     "debug": {option: value for option, value in WORLD.items() if option != "--report"} | LISTED
     | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none", "--break": "none", "--at": "none",
-       "--nearby": "none"},
+       "--nearby": "none", "--control": "none"},
     "shrink": {option: value for option, value in WORLD.items() if option not in STORY} | LISTED
     | {"--output": "standard output", "--out": "none", "--cpu-budget": "60s", "--jobs": "0", "--nearby": "none"},
     "diff": {option: value for option, value in (WORLD | LISTED).items() if option not in STORY},

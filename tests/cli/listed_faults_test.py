@@ -103,8 +103,14 @@ class Strict(CliTest):
         self.assertEqual(done.code, 0)
         self.assertRegex(done.out, message.format("warning"))
 
-    def test_a_kind_that_is_not_named_fails_only_with_strict(self):
-        words = ["sim", "--seeds", "1..2", "--nodes", "2", "--duration", "1s"]
+    def test_the_default_kinds_need_no_effect_and_the_next_command_keeps_it_so(self):
+        done = piccolo("sim", "--seeds", "1..2", "--nodes", "2", "--duration", "1s", "--strict")
+        self.assertEqual(done.code, 0)
+        self.assertNotIn("had no effect", done.out)
+        self.assertRegex(done.out, r"\nnext: .* --duration 1s --strict\n")
+
+    def test_a_kind_of_an_explicit_all_fails_only_with_strict(self):
+        words = ["sim", "--seeds", "1..2", "--nodes", "2", "--duration", "1s", "--faults", "all"]
         done = piccolo(*words)
         self.assertEqual(done.code, 0)
         self.assertRegex(done.out, "(?m)^warning: .* had no effect")

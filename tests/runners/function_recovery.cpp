@@ -177,6 +177,21 @@ TEST(Controls, TheChecksOfNodesDoNotHideABlindCondition) {
                  0, "warning: `blind` is met even if all nodes stay down");
 }
 
+TEST(Controls, APassingCheckPrintsItsWarningsUnlessItsReportIsRead) {
+  const auto blind = [](sim::Simulation& sim) {
+    programs::add_node(sim, sim.add_host("db"), "db", {&serve, {"none"}});
+    sim.eventually("blind", 1s, [] { return true; });
+  };
+  for (const bool is_read : {false, true}) {
+    testing::internal::CaptureStderr();
+    {
+      const sim::CheckResult result = sim::check(blind, 1, {"--faults", "none"});
+      EXPECT_TRUE(is_read ? !result.report().empty() : static_cast<bool>(result));
+    }
+    EXPECT_EQ(testing::internal::GetCapturedStderr().contains(" --control nodes-down"), !is_read);
+  }
+}
+
 TEST(Controls, AControlRunCannotSkipTheTest) {
   const auto skips_if_down = [](sim::Simulation& sim) {
     sim.eventually("up", 1s, [&sim] { return sim.world().running(0); });
@@ -192,10 +207,9 @@ TEST(Controls, AControlRunCannotSkipTheTest) {
 int keep_files() {
   std::this_thread::sleep_for(1s);
   if (::access("schema", F_OK) != 0) std::abort();
-  const bool is_new = ::open("data", O_CREAT | O_EXCL | O_WRONLY, 0600) >= 0;
-  for (const auto created = std::time(nullptr); is_new; std::this_thread::sleep_for(1s))
+  if (::open("data", O_CREAT | O_EXCL | O_WRONLY, 0600) < 0) return 1;
+  for (const auto created = std::time(nullptr);; std::this_thread::sleep_for(1s))
     std::cout << "@agree data created " << created << '\n';
-  return 1;
 }
 
 TEST(Controls, FunctionsOnlyLoseWhatTheyHaveWrittenSinceTheSetup) {
