@@ -88,10 +88,21 @@ void WorldNodes::add_judges() {
   simulation_.keep<WorldExits>(
       simulation_, processes_, states, must_keep_running_,
       [this](ProcessId node) { recovery_->lower_duty(node, becomes_ready); });
-  simulation_.at_heal([this] {
-    recovery_->begin();
-    for (const RunProcesses::Node& node : processes_.nodes) exempt_if_left_down(node.run);
-  });
+  simulation_.at_heal([this] { begin_recovery(); });
+}
+
+// The clients keep running, because the world's conditions need them. But they can occupy all
+// threads of a server, so that `ready` is never answered. `piccolo run` has stopped them by then.
+void WorldNodes::begin_recovery() {
+  recovery_->begin();
+  for (const RunProcesses::Node& node : processes_.nodes) exempt_if_left_down(node.run);
+  if (ready_.empty()) return;
+  World& world = simulation_.world();
+  for (const int quarters : {1, 2, 3}) {
+    world.at(world.now() + quarters * simulation_.facts().recovery_timeout / 4, [this] {
+      if (!recovery_->are_ready()) simulation_.facts().release_clients();
+    });
+  }
 }
 
 // If the world has switched the host off, its `ready` command has ended too.

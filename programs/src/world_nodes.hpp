@@ -49,6 +49,7 @@ class WorldNodes final : public Observer {
 
   void add_set_up(std::size_t nodes, Checks& checks);
   void add_judges();
+  void begin_recovery();
   void exempt_if_left_down(ProcessId node);
   bool are_all_ready() const;
   std::string describe_wait() const;

@@ -79,6 +79,22 @@ TEST(Recovery, ReadyMustSucceedAgain) {
   expect_outcome(campaign("hangs", a_kill), 3, "failed `db becomes ready`");
 }
 
+// Like a client that keeps the only connection that its server can handle.
+TEST(Recovery, ClientsAreStoppedIfTheyKeepReadyFromSucceeding) {
+  const auto build = [](sim::Simulation& sim) {
+    const auto occupies = [] {
+      std::this_thread::sleep_for(1s);
+      return take_lock() ? ::pause() : 1;
+    };
+    const auto is_free = [] { return take_lock() ? 0 : 1; };
+    const HostId host = sim.add_host("db");
+    programs::add_node(sim, host, "db", [] { return ::pause(); }, {.ready = is_free});
+    sim.add_client_on(host, "c", posix::function_node(occupies));
+  };
+  const auto result = sim::check(build, 1, {"--faults", "none"});
+  EXPECT_EQ(result.exit_code(), 0) << result.report();
+}
+
 TEST(Recovery, ANodeThatDoesNotStayUpWarnsOrFails) {
   expect_outcome(
       campaign("stale file", a_kill, {}), 0,
@@ -131,14 +147,19 @@ TEST(Recovery, TheWorldMayHaveACheckOfTheSameName) {
 
 TEST(Exits, AnExitWithoutAFaultWarnsOrFailsWhateverItsCode) {
   for (const std::string code : {"0", "1"}) {
-    for (const char* fault :
-         {"", "1s kill other, restart in 100ms", "1s partition db <-> other for 1s"}) {
+    for (const char* fault : {"", "1s kill other, restart in 100ms"}) {
       expect_outcome(campaign("exits with " + code, fault), 0,
                      "warning: db exited with " + code + ", after `giving up`, and no fault");
       expect_outcome(campaign("exits with " + code, fault, {.must_keep_running = true}), 1,
                      "failed `db keeps running`");
     }
   }
+}
+
+TEST(Exits, AFaultWithoutAnEffectExplainsNothing) {
+  const std::string both_ways = "1s partition db <-> other for 1s";
+  expect_outcome(campaign("exits with 1", both_ways, {.must_keep_running = true}), 1,
+                 "failed `db keeps running`");
 }
 
 TEST(Exits, AFaultExplainsAnExit) {

@@ -64,6 +64,9 @@ struct RunFacts {
   std::vector<BegunFault> faults;  // in the order of their beginning
   // Whether more faults of this kind were injected than the plan has begun.
   std::function<bool(FaultKind)> has_unplanned;
+  // Asks all clients to stop, unless a condition other than those of the nodes' recovery is still
+  // awaited. Not for observers.
+  std::function<void()> release_clients;
   // Ends all faults, and begins none for so long. Not for observers.
   std::function<void(Duration)> pause_faults;
   // As `Simulation::require_in_some_run`, for a requirement with a kind.

@@ -67,6 +67,7 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
     return the_world->fault_counts()[kind].injected >
            (schedule ? schedule->injections_of(kind) : 0);
   };
+  facts.release_clients = [this] { release_clients(); };
   facts.pause_faults = [this](Duration time) { pause_faults(time); };
   facts.require = [this](Requirement requirement, Condition is_met) {
     evidence.require_in_some_run(std::move(requirement), std::move(is_met));
@@ -343,14 +344,6 @@ void Simulation::Impl::claim_name(const std::string& name) {
   PICCOLO_ASSERT(names.insert(name).second, "two invariants have the same name");
 }
 
-std::string Simulation::Impl::await(std::string name, Duration within, Condition comes_true,
-                                    State state) {
-  if (names.contains(name)) name += " (built in)";
-  face.eventually(name, within, std::move(comes_true), std::move(state));
-  eventuals.back().is_declared = false;
-  return name;
-}
-
 std::string Simulation::Impl::tell(const State& state) {
   try {
     return state ? state() : std::string();
@@ -368,10 +361,6 @@ void Simulation::Impl::see(std::string_view name) {
   }
   possibilities.push_back({std::string(name), nullptr, true});
   depth.mark(possibilities.back().phases);
-}
-
-bool Simulation::Impl::all_met() const noexcept {
-  return std::ranges::all_of(eventuals, &Eventually::met);
 }
 
 void Simulation::Impl::warn(std::string text, bool only_if_always) {
@@ -482,17 +471,6 @@ void Simulation::Impl::check_invariants() {
     fail(invariant.name, tell(invariant.state), false);
     return;
   }
-}
-
-void Simulation::Impl::check_eventuals() {
-  bool any_new = false;
-  for (Eventually& each : eventuals) {
-    if (each.met || !attempt("the `eventually` condition", each.name, each.condition)) continue;
-    each.met = true;
-    any_new = true;
-    if (is_logging()) note(fmt::format("condition `{}` met", each.name));
-  }
-  if (any_new && all_met()) interrupt();
 }
 
 }  // namespace piccolo::sim

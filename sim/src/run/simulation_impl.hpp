@@ -275,6 +275,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
  private:
   void call_build();
   std::string await(std::string name, Duration within, Condition comes_true, State state);
+  void release_clients();
   void watch_clients();
   void count_connection(RunTotals& totals);
   void mark_check_that_noticed_loss(RunResult& result) const;
