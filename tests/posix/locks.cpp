@@ -194,7 +194,7 @@ void waiting_child() {
 void spin_and_yield() {
   std::thread([] {
     for (int round = 0; round < 100'000; ++round) {
-      for (int spin = 0; spin < 10; ++spin) __builtin_ia32_pause();
+      for (int spin = 0; spin < 50; ++spin) __builtin_ia32_pause();
       std::this_thread::yield();
     }
   }).join();
