@@ -1,6 +1,7 @@
 """Builds with `--coverage` get their counters from runs."""
 
 import os
+import random
 import re
 import shutil
 import subprocess
@@ -22,6 +23,14 @@ def run(*words, **more):
 
 def node(script):
     return ["--node", f"a={script}; exec sleep 1000"]
+
+
+def damaged(data, draws, first=0, end=None):
+    """Overwrites a few bytes of a range, with values that often make a length or a pointer extreme."""
+    copy = bytearray(data)
+    for _ in range(draws.randint(1, 4)):
+        copy[draws.randrange(first, end or len(data))] = draws.choice([0, 0x7F, 0x80, 0xFF, draws.randrange(256)])
+    return bytes(copy)
 
 
 class Coverage(RunTest):
@@ -110,6 +119,30 @@ class Coverage(RunTest):
         self.assertIn("has counters of an unknown kind", self.replay("./p kill"))
         run("clang-19", "-fprofile-instr-generate", SOURCE, "-o", "p")
         self.assertIn("was built with -fprofile-instr-generate", self.replay("./p kill"))
+
+    def test_a_damaged_file_of_counts_never_fails_a_run(self):
+        for compiler in GCOV:
+            self.build(compiler)
+            run("./p", "exit")
+            whole = Path("p.gcda").read_bytes()
+            for seed in range(15):
+                with self.subTest(compiler=compiler, seed=seed):
+                    draws = random.Random(seed)
+                    before = damaged(whole, draws) if seed % 3 else whole[:draws.randrange(1, len(whole))]
+                    Path("p.gcda").write_bytes(before)
+                    has_warned = WARNING in self.replay("./p kill")
+                    self.assertEqual(Path("p.gcda").read_bytes() == before, has_warned)
+            Path("p.gcda").unlink()
+
+    def test_damaged_counter_tables_never_end_the_simulator(self):
+        self.build()
+        whole = Path("p").read_bytes()
+        found = re.search(r"\] \.data +\S+ +\S+ (\S+) (\S+)", run("readelf", "-SW", "p"))
+        offset, size = (int(each, 16) for each in found.groups())
+        for seed in range(20):
+            with self.subTest(seed=seed):
+                Path("p").write_bytes(damaged(whole, random.Random(seed), offset, offset + size))
+                self.replay("./p kill")
 
     @needs_plain_build
     def test_all_workers_of_a_world_count_its_functions_and_coroutines(self):
