@@ -6,6 +6,7 @@
 #include "output/case_names.hpp"
 #include "output/case_times.hpp"
 #include "output/failed_cases.hpp"
+#include "output/message_lines.hpp"
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
 
@@ -151,7 +152,8 @@ TEST_CASE("the announcements of Go give the times of its cases, unless they over
 }
 
 TEST_CASE("junit: the message of a case has neither its source nor its log") {
-  for (const char* const runner : {"pytest", "go", "jest", "node", "catch2", "googletest"}) {
+  for (const char* const runner :
+       {"pytest", "go", "jest", "node", "catch2", "googletest", "mocha"}) {
     const JunitFile file = parse_junit(junit_sample(runner)).value();
     const std::vector<FailedCase> cases = failed_cases(file);
     INFO(runner);
@@ -163,6 +165,50 @@ TEST_CASE("junit: the message of a case has neither its source nor its log") {
     CHECK(cases[1].message.contains("14"));
     CHECK(!cases[1].message.contains("refused"));
   }
+}
+
+TEST_CASE("junit: a message that Minitest has cut is completed, without frames and source code") {
+  const JunitFile file = parse_junit(junit_sample("minitest")).value();
+  Texts messages;
+  for (const FailedCase& each : failed_cases(file)) {
+    messages.push_back(each.message);
+    CHECK(each.is_completed);
+    CHECK(each.summary == each.source->message);
+  }
+  const std::string raised = "[KeyError] exception expected, not Class: ";
+  CHECK(messages ==
+        Texts{raised + "<Errno::ECONNREFUSED> Message: <\"Connection refused\">",
+              "IOError: the request failed connection refused", "Expected: 7 Actual: 14",
+              "NoMethodError: undefined method `fetch' for nil:NilClass",
+              raised + "<NoMethodError> Message: <\"undefined method `fetch' for nil:NilClass",
+              "NameError: uninitialized constant StoreTest::ConectionError",
+              raised + "<NameError> Message: <\"uninitialized constant StoreTest::ConectionError",
+              "connection refused"});
+  CHECK(excerpt_of(file.failures.at(1)) ==
+        Texts{"test_b(Minitest::Result) [store_test.rb:5]:", "IOError: the request failed",
+              "connection refused", "store_test.rb:5:in `fetch_refused'",
+              "store_test.rb:9:in `test_b'"});
+}
+
+TEST_CASE("junit: other messages that end with dots stay as they are") {
+  CHECK(messages_of("<failure message='waiting...'>waiting\nlog: refused</failure>") ==
+        Texts{"waiting..."});
+  CHECK(messages_of("<failure message='waiting...'>Failure:\na(B) [b.rb:1]:\nwaiting...\n"
+                    "log: refused</failure>") == Texts{"waiting..."});
+}
+
+TEST_CASE("junit: any message that Minitest cuts is restored, and never gets its backtrace") {
+  const Texts parts{"refused", " ", "\n", "...", "Failure:", "a.rb:1", ": 14", "é", "\\n"};
+  const Texts backtraces{"", "\n    /lib/timeout.rb:9:in `wait'", "\n---Backtrace---\ntimeout",
+                         "\n    <internal:timeout>:9:in 'Kernel#wait'"};
+  rc::prop("any lines", [&] {
+    std::string whole = "first\n";
+    for (const auto& part : *rc::gen::container<Texts>(rc::gen::elementOf(parts))) whole += part;
+    const std::string body = "\nFailure:\na(B) [timeout_test.rb:1]:\n" + whole;
+    const JunitFile file{
+        {}, {{"a", "B", "", "first...", body + *rc::gen::elementOf(backtraces) + "\n  "}}};
+    RC_ASSERT(failed_cases(file).at(0).message == as_message(lines_in(whole)));
+  });
 }
 
 TEST_CASE("junit: a failure that node:test only counts is not lost") {

@@ -108,14 +108,19 @@ bool TestCases::report_problem(const RunProcesses::Client& client,
 
 std::string TestCases::excuse_of(const RunProcesses::Client& client, const FailedCase& failed) {
   constexpr std::size_t pattern_shown_max = 40;
-  const std::string message = without_names(failed);
+  std::vector<std::string> messages{without_names(failed)};
+  if (failed.is_completed)
+    messages.push_back(
+        without_names({failed.name, failed.summary.value_or(""), failed.class_name}));
   try {
     for (const Pattern& outage : client.keys->outages.value_or(std::vector<Pattern>())) {
-      if (!outage.is_in(message)) continue;
+      const auto message =
+          std::ranges::find_if(messages, [&](const auto& each) { return outage.is_in(each); });
+      if (message == messages.end()) continue;
       // A long pattern has many alternatives.
       const std::string shown = outage.text().size() <= pattern_shown_max
                                     ? outage.text()
-                                    : outage.groups_in(message).at(0);
+                                    : outage.groups_in(*message).at(0);
       return fmt::format("matches `{}`", sim::cut_line(shown, pattern_shown_max));
     }
   } catch (const std::runtime_error& error) {

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "checks/fail_line.hpp"
+#include "cut_messages.hpp"
 #include "message_lines.hpp"
 #include "piccolo/sim/detail/error_words.hpp"
 #include "secrets/masking.hpp"
@@ -37,6 +38,22 @@ bool is_frame_of_test(std::string_view line) {
          !detail::mentions_any(line, of_runner);
 }
 
+// Ruby's runners write the place of the case and its message, and then the backtrace.
+TextLines places_in_ruby_body(const TextLines& body) {
+  constexpr std::array<std::string_view, 2> of_test{"test", "spec"};
+  constexpr std::array<std::string_view, 3> of_runner{"/gems/", "/minitest", "/rspec"};
+  TextLines lines(body.begin(), std::ranges::find_if(body, is_ruby_frame));
+  std::erase(lines, "Failure:");
+  lines.resize(std::min(lines.size(), output_lines_shown));
+  const std::size_t size_max = lines.size() + places_shown;
+  for (const std::string_view line : body) {
+    if (lines.size() < size_max && is_ruby_frame(line) && detail::mentions_any(line, of_test) &&
+        !detail::mentions_any(line, of_runner))
+      lines.push_back(line);
+  }
+  return lines;
+}
+
 // pytest marks the failing line of each frame with `>`, and Go has no stack at all.
 TextLines places_in_body(const TextLines& body) {
   TextLines places;
@@ -46,6 +63,7 @@ TextLines places_in_body(const TextLines& body) {
   }
   if (places.size() > places_shown) places.resize(places_shown);
   if (!places.empty() || std::ranges::any_of(body, is_stack_frame)) return places;
+  if (std::ranges::any_of(body, is_ruby_frame)) return places_in_ruby_body(body);
   return {body.end() - std::min<std::ptrdiff_t>(std::ssize(body), output_lines_shown), body.end()};
 }
 

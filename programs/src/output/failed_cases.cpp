@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checks/fail_line.hpp"
+#include "cut_messages.hpp"
 #include "message_lines.hpp"
 #include "printed_failures.hpp"
 #include "python_tracebacks.hpp"
@@ -145,6 +146,13 @@ bool has_own_message(const JunitFile::Failure& failure) {
   return !failure.message.empty() && failure.message != "Failed";
 }
 
+// Java and Python's unittest only name the exception in `type`.
+std::string with_type(const JunitFile::Failure& failure, const std::string& message) {
+  const bool is_exception = failure.type.ends_with("Exception") || failure.type.ends_with("Error");
+  return is_exception && !failure.message.contains(failure.type) ? failure.type + ": " + message
+                                                                 : message;
+}
+
 // The message with which the case has ended.
 std::string last_message(const JunitFile::Failure& failure, TextLines body) {
   if (!body.empty() && without_blanks(body.front()) == "FAILED:")
@@ -156,11 +164,7 @@ std::string last_message(const JunitFile::Failure& failure, TextLines body) {
     TextLines lines = sim::fields_between(failure.message, "\n");
     if (lines.size() > 1 && is_source_place(lines.front()))
       lines.erase(lines.begin());  // GoogleTest
-    // Java and Python's unittest only name the exception in `type`.
-    const bool is_exception =
-        failure.type.ends_with("Exception") || failure.type.ends_with("Error");
-    return (is_exception && !failure.message.contains(failure.type) ? failure.type + ": " : "") +
-           as_message(lines);
+    return with_type(failure, as_message(lines));
   }
   if (auto entries = entries_of_go(body); !entries.empty()) return std::move(entries.back());
   std::erase_if(body, [](std::string_view each) {
@@ -225,9 +229,15 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
         add_entry_of_go(std::move(message.text), messages);
     }
     const bool is_replaced = std::ranges::count(messages, last, &Message::text) == 0;
+    const std::optional<std::string> whole = completed_message(each.message, body);
     for (Message& message : messages) {
-      cases.push_back({each.name, std::move(message.text), each.class_name, &each,
-                       is_replaced ? std::optional(last) : std::nullopt, message.is_certain});
+      FailedCase& failed = cases.emplace_back(
+          FailedCase{each.name, std::move(message.text), each.class_name, &each,
+                     is_replaced ? std::optional(last) : std::nullopt, message.is_certain});
+      if (whole && failed.message == last) {
+        failed.summary = std::exchange(failed.message, with_type(each, *whole));
+        failed.is_completed = true;
+      }
     }
   }
   return cases;

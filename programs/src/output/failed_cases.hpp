@@ -21,6 +21,9 @@ struct FailedCase {
   // The runner's own summary, if `message` replaces it. Patterns of `known` can match both.
   std::optional<std::string> summary = {};
   bool is_certain = true;  // as in `Message`
+  // True if `summary` is this same message, as the runner has cut it. Then `outages` can match
+  // both, too.
+  bool is_completed = false;
 };
 
 // The result points into the file.
