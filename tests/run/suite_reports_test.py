@@ -36,5 +36,50 @@ Message: {}
         self.expect(0, [*ONE, *OUTAGE], "Message: 14 (matches")
 
 
+class Classes(Failing):
+    @staticmethod
+    def case(class_name, name="test_size", message="2 != 1"):
+        failure = f'<failure message="{message}"/>' if message else ""
+        return f'<testcase classname="{class_name}" name="{name}">{failure}</testcase>'
+
+    def test_the_report_has_the_class_but_the_invariant_does_not(self):
+        self.fails_with(self.case("Plain", message="") + self.case("Priority"))
+        self.expect(1, [*ONE, *OUTAGE], "failed `test_size` at", "the class of the failed case is `Priority`",
+                    r"add '^Priority\.test_size$' to `known`")
+        self.assertEqual(self.result(1, [*ONE, *OUTAGE])["failures"][0]["examples"][0]["invariant"], "test_size")
+        self.fails_with(self.case("Priority"))
+        self.expect(1, [*ONE, *OUTAGE], "the class of the failed case is `Priority`", "add '^test_size$' to `known`")
+
+    def test_each_list_tells_cases_with_one_name_apart(self):
+        self.fails_with("".join(self.case(each, name, message) for name, message in
+                                (("test_size", "2 != 1"), ("test_pop", "no item"), ("test_push", "refused")) for each in "AB"))
+        self.expect(1, [*ONE, *OUTAGE], "`B.test_size` failed in the same pass", "seed 1 failed `A.test_size`, one of",
+                    "seed 1 failed `B.test_size`, one of", "also failed `A.test_pop`", "also failed `B.test_pop`")
+        self.fails_with(self.case("A", message="") + self.case("B", message="refused"))
+        self.expect(0, [*ONE, *OUTAGE], "B.test_size: refused (matches")
+
+    def test_an_entry_of_known_can_select_one_class(self):
+        both = self.case("a.Plain") + self.case("a.Priority")
+        for entries, failed in ((r"'^a\.Plain\.test_size$'", {"a.Priority"}), (r"'^a\.Priority\.'", {"a.Plain"}),
+                                (r"'^a\.Plain\.test_size: 2 != 1', '^a\.Priority\.test_size: 3'", {"a.Priority"}),
+                                ("'^test_size$'", set()), ("'^test_size: 2 != 1$'", set()),
+                                ("'Plain', '^a', '^.*Priority.*$'", {"a.Plain", "a.Priority"})):
+            with self.subTest(entries):
+                self.fails_with(both, f"known = [{entries}]")
+                cases = self.result(1 if failed else 0, [*ONE, *OUTAGE])["cases"]
+                self.assertEqual({each["class"] for each in cases if each["failed_seeds"] > 0}, failed)
+
+    def test_the_suggested_entry_with_needs_only_hides_failures_under_faults(self):
+        entry = r"'needs network: ^B\.test_size$'"
+        cases = self.case("A", message="") + self.case("B")
+        self.fails_with(cases)
+        self.expect(1, [*ONE, *OUTAGE], f"{entry} is safer")
+        self.fails_with(cases, f"known = [{entry}]")
+        self.expect(0, [*ONE, *OUTAGE], "known failure")
+        self.write("passed.xml", f"<testsuite>{cases}</testsuite>")
+        self.expect(1, [*ONE, *OUTAGE], "failed `test_size`")
+        self.assertNotIn("is safer", self.expect(1, [*ONE, "--faults", "none"]))
+
+
 if __name__ == "__main__":
     main()

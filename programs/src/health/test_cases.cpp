@@ -4,10 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <bit>
 #include <set>
 
 #include "case_evidence.hpp"
 #include "checks/fail_line.hpp"
+#include "faults/families.hpp"
 #include "output/case_names.hpp"
 #include "output/line_patterns.hpp"
 #include "piccolo/config/printable.hpp"
@@ -35,6 +37,16 @@ std::string short_message(const FailedCase& failed) {
 // A literal string needs no second level of backslashes.
 std::string as_toml_pattern(const std::string& pattern) {
   return pattern.contains('\'') ? sim::toml_string(pattern) : "'" + pattern + "'";
+}
+
+// The most ordinary family among the faults that have hit the requests of the failed case, or else
+// among all faults so far. It is empty if there were none.
+std::string_view suspected_family(const piccolo::detail::RunFacts& run) {
+  Families families = run.failed_case ? run.failed_case->blamed : 0;
+  if (families == 0) {
+    for (const BegunFault& each : run.faults) families |= families_of(each.kind);
+  }
+  return families == 0 ? "" : family_names.at(static_cast<std::size_t>(std::countr_zero(families)));
 }
 
 }  // namespace
@@ -80,6 +92,7 @@ std::vector<FailedCase> TestCases::read_cases(const RunProcesses::Client& client
 // A file that cannot be read must not hide a wrong answer in another one.
 bool TestCases::judge(const RunProcesses::Client& client, int code) {
   const PassResults results = std::exchange(results_[client.run], {});
+  note_classes(results.cases);
   const bool has_failed = judge_cases(client, results, read_cases(client, results, code));
   const auto& problem = results.broken || code != 0 ? results.broken : results.missing;
   return has_failed || (problem && report_problem(client, *problem));
@@ -166,7 +179,7 @@ void TestCases::warn_of_doubt(const RunProcesses::Client& client, const FailedCa
       {.text = one_line(fmt::format(
            "`{}` also reported a message that is none of the `outages`: {}; the test may have "
            "handled it, so it fails no seed, but check that it is not a wrong answer",
-           failed.name, short_message(failed))),
+           shown_name(failed), short_message(failed))),
        .seed = simulation_.world().seed(),
        .pattern = one_line(client.section + ": " +
                            message_pattern(sim::without_secrets(failed.message)))});
@@ -181,17 +194,30 @@ std::string TestCases::invariant_of(const RunProcesses::Client& client,
 bool TestCases::is_known(const RunProcesses::Client& client, const FailedCase& failed) {
   const std::string invariant = invariant_of(client, failed);
   simulation_.facts().subjects[invariant] = client.run;
-  if (failed.summary)
-    simulation_.known_alias(detail_of_case(failed), detail_of_case({{}, *failed.summary}));
-  return simulation_.facts().is_known(invariant, detail_of_case(failed));
+  KnownCases::Texts texts{invariant, failed.class_name, {detail_of_case(failed)}};
+  if (failed.summary) texts.details.push_back(detail_of_case({{}, *failed.summary}));
+  return known_.recognise(texts);
+}
+
+void TestCases::note_classes(const JunitFile& file) {
+  for (const JunitFile::Case& each : file.cases) classes_[each.name].insert(each.class_name);
+}
+
+std::string TestCases::shown_name(const FailedCase& failed) const {
+  const auto found = classes_.find(failed.name);
+  const bool has_namesake = found != classes_.end() && found->second.size() > 1;
+  return has_namesake && !failed.class_name.empty() ? failed.class_name + "." + failed.name
+                                                    : failed.name;
 }
 
 void TestCases::fail(const RunProcesses::Client& client, std::span<const FailedCase> failed) {
   const FailedCase& first = failed.front();
   if (!first.name.empty()) simulation_.group_by_name(first.name);
   simulation_.violated(invariant_of(client, first), detail_of_case(first));
+  FailedCase shown = first;
+  shown.name = shown_name(first);
   simulation_.facts().failed_case =
-      evidence_of_case(simulation_.world(), facts_, first, passes_.note_failure(client, first));
+      evidence_of_case(simulation_.world(), facts_, shown, passes_.note_failure(client, first));
   // A case can have several failures.
   std::vector<FailedCase> distinct;
   std::vector<sim::RunTotals::Case> counts;
@@ -225,16 +251,30 @@ void TestCases::explain(const RunProcesses::Client& client, std::span<const Fail
         fmt::format("the message is the last line of {}; if that only counts the failures, name "
                     "its JUnit file in `results`",
                     who));
+  // Some runners repeat the class in the name.
+  if (const std::string& class_name = failed.front().class_name; !name.contains(class_name))
+    add(fmt::format("the class of the failed case is `{}`", class_name));
   const std::span<const FailedCase> others = failed.subspan(1);
   for (const FailedCase& each : others.first(std::min(others.size(), others_shown)))
-    add(fmt::format("`{}` failed in the same pass: {}", each.name, short_message(each)));
+    add(fmt::format("`{}` failed in the same pass: {}", shown_name(each), short_message(each)));
   if (others.size() > others_shown)
     add(fmt::format("{} more cases failed in the same pass", others.size() - others_shown));
   add("the message is none of the `outages`; before you add a pattern, make sure that the test "
       "checks the status of each request");
-  if (!name.empty())
-    add(fmt::format("if the bug is in the test, add {} to `known`; seeds then go on after it",
-                    as_toml_pattern(exact_pattern(name))));
+  if (!name.empty()) suggest_known(failed.front());
+}
+
+void TestCases::suggest_known(const FailedCase& failed) {
+  const std::string pattern = exact_pattern(shown_name(failed));
+  simulation_.hint([pattern] {
+    return fmt::format("if the bug is in the test, add {} to `known`; seeds then go on after it",
+                       as_toml_pattern(pattern));
+  });
+  const std::string_view family = suspected_family(simulation_.facts());
+  if (family.empty()) return;
+  simulation_.hint([entry = as_toml_pattern(fmt::format("needs {}: {}", family, pattern))] {
+    return fmt::format("{} is safer, because it only hides failures that need such faults", entry);
+  });
 }
 
 void TestCases::list(const std::string& command, const FailedCase& failed,
@@ -246,8 +286,8 @@ void TestCases::list(const std::string& command, const FailedCase& failed,
       one_line(command + ": " + message_pattern(sim::without_secrets(failed.message)));
   const auto place = std::ranges::lower_bound(lines, words, {}, &Line::words);
   if (lines.size() == per_run_max || (place != lines.end() && place->words == words)) return;
-  std::string example =
-      fmt::format("{}: {}", failed.name.empty() ? command : failed.name, short_message(failed));
+  std::string example = fmt::format("{}: {}", failed.name.empty() ? command : shown_name(failed),
+                                    short_message(failed));
   if (!reason.empty()) example += fmt::format(" ({})", reason);
   lines.insert(place, {std::move(words), 1, simulation_.world().seed(), std::move(example)});
 }

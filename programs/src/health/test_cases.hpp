@@ -4,10 +4,12 @@
 // that were excused.
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 
 #include "health_facts.hpp"
+#include "known_cases.hpp"
 #include "output/failed_cases.hpp"
 #include "output/result_files.hpp"
 #include "suite_passes.hpp"
@@ -45,11 +47,17 @@ class TestCases {
   // The first case fails the run.
   void fail(const RunProcesses::Client& client, std::span<const FailedCase> failed);
   void explain(const RunProcesses::Client& client, std::span<const FailedCase> failed);
+  void suggest_known(const FailedCase& failed);
+  // The name of the case, after its class if another class has a case with the same name.
+  std::string shown_name(const FailedCase& failed) const;
+  void note_classes(const JunitFile& file);
   std::string invariant_of(const RunProcesses::Client& client, const FailedCase& failed) const;
 
   sim::Simulation& simulation_;
   const HealthFacts& facts_;
   SuitePasses passes_{simulation_, facts_};
+  KnownCases known_{simulation_};
+  std::map<std::string, std::set<std::string>> classes_;  // of each case name, in all suites
   std::map<ProcessId, PassResults> results_;
   std::map<std::string, std::uint64_t> cases_;  // that have run, by section
 };

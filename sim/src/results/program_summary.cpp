@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -48,12 +49,21 @@ std::string tell_coverage_of(std::span<const RunTotals::Case> cases, bool verbos
 }  // namespace
 
 std::string tell_later_cases(const Report& report) {
+  const std::vector<RunTotals::Case>& cases = report.result.totals.cases;
+  std::map<std::string_view, std::set<std::string_view>> classes;
+  std::map<std::string_view, std::set<std::string_view>> failed_classes;
+  for (const RunTotals::Case& each : cases) {
+    classes[each.name].insert(each.class_name);
+    if (each.failed_runs > 0) failed_classes[each.name].insert(each.class_name);
+  }
+  std::set<std::string_view> grouped_names;
+  for (const FailureGroup& group : report.result.groups)
+    grouped_names.insert(group.quickest.violation->invariant);
+  // A group has the failures of all cases with its name, so it does not say which classes failed.
   std::vector<const RunTotals::Case*> later;
-  for (const RunTotals::Case& each : report.result.totals.cases) {
-    const auto has_its_name = [&each](const FailureGroup& group) {
-      return group.quickest.violation->invariant == each.name;
-    };
-    if (each.failed_runs > 0 && std::ranges::none_of(report.result.groups, has_its_name))
+  for (const RunTotals::Case& each : cases) {
+    if (each.failed_runs > 0 &&
+        (!grouped_names.contains(each.name) || failed_classes[each.name].size() > 1))
       later.push_back(&each);
   }
   // The failure of a single run lists them itself.
@@ -62,9 +72,13 @@ std::string tell_later_cases(const Report& report) {
       report.head.verbose ? later.size() : std::min(later.size(), entries_shown);
   std::string text;
   for (const RunTotals::Case* const each : std::span(later).first(shown)) {
-    text += fmt::format("seed {} also failed `{}`, after another case: {}\n  replay: {}\n",
-                        each->failure.seed, each->name, each->failure.text,
-                        replay_command(report.head, each->failure.seed));
+    const bool needs_class = classes[each->name].size() > 1 && !each->class_name.empty();
+    const std::string name = needs_class ? each->class_name + "." + each->name : each->name;
+    const std::string what = grouped_names.contains(each->name)
+                                 ? fmt::format("failed `{}`, one of the cases with this name", name)
+                                 : fmt::format("also failed `{}`, after another case", name);
+    text += fmt::format("seed {} {}: {}\n  replay: {}\n", each->failure.seed, what,
+                        each->failure.text, replay_command(report.head, each->failure.seed));
     if (each->failed_runs > 1)
       text += fmt::format("  also fails in {} more seed{}\n", grouped(each->failed_runs - 1),
                           each->failed_runs == 2 ? "" : "s");

@@ -9,7 +9,8 @@
 
 namespace piccolo::sim {
 
-// The cases that have only failed after another one, so that no group has their name.
+// The failed cases that no group identifies: those that have only failed after another one, and
+// those that share their name with a failed case of another class.
 std::string tell_later_cases(const Report& report);
 // For each suite, how many cases have met a fault, and which have not.
 std::string tell_coverage(const CampaignHead& head, const RunTotals& totals);
