@@ -241,6 +241,17 @@ TEST_CASE("junit: another file is refused") {
   CHECK(only_message(deep).contains("nested"));
 }
 
+TEST_CASE("junit: the beginning of a file tells whether it is a result") {
+  rc::prop("any length", [] {
+    const std::string xml = junit_sample(*rc::gen::element<std::string>("pytest", "go", "mocha"));
+    const std::size_t root_end = xml.find('>', xml.find("<testsuite"));
+    const auto length = *rc::gen::inRange<std::size_t>(0, xml.size() + 1);
+    RC_ASSERT(begins_as_junit(xml.substr(0, length)) == (length > root_end));
+    RC_ASSERT(!begins_as_junit("<project>" + xml.substr(xml.find("<testsuite"), length)));
+    RC_ASSERT(!begins_as_junit("a log " + xml.substr(0, length)));
+  });
+}
+
 TEST_CASE("junit: any body gives a message of one line") {
   const std::vector<std::string> parts{
       "\n",

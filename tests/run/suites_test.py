@@ -173,6 +173,41 @@ cp outage.xml a/reports/TEST-A.xml; cp second.xml b/reports/TEST-B.xml; exit 1""
         self.write("outage.xml", junit("adds", "expected 100"))
         self.expect(1, [*ONE, *OUTAGE], "failed `adds`")
 
+    def test_a_wildcard_removes_only_earlier_results(self):
+        others = {"pom.xml": "<project/>", "empty.xml": "", "notes.xml": "no XML", "cut.xml": "<?xml version='1.0'?><testsu"}
+        for name, content in {**others, "good.txt": junit("passes"), "old.xml": junit("old", "expected 100")}.items():
+            self.write(name, content)
+        self.describe(f"ls {' '.join(others)} && [ ! -e old.xml ] && [ ! -e new.xml ] && {IS_UP} && cp good.txt new.xml",
+                      keys='results = "**/*.xml"')
+        self.expect(0, [*ONE, "--faults", "none"])
+
+    def test_a_file_that_stays_is_only_read_if_the_pass_writes_it(self):
+        late_root = f"<!--{'x' * 5000}-->"  # so that the file is not recognised, and stays
+        self.write("good.txt", late_root + junit("passes"))
+        self.write("old.xml", late_root + junit("old", "expected 100"))
+        self.describe(f"{IS_UP} && cp good.txt new.xml", keys='results = "*.xml"')
+        self.expect(0, [*ONE, "--faults", "none"])
+        self.describe(f"{IS_UP} && [ -e new.xml ] || cp good.txt new.xml", keys='results = "*.xml"')
+        self.expect(2, [*ONE, "--faults", "none"], "has not written it")
+        self.describe(f"{IS_UP} && echo damaged > new.xml", keys='results = "*.xml"')
+        self.expect(2, [*ONE, "--faults", "none"], "cannot read `new.xml`")
+
+    def test_two_stars_at_the_end_match_all_results_below(self):
+        self.write("failed.xml", junit("pays", "expected 100"))
+        self.write("passed.xml", junit("pays"))
+        for name, code in (("passed", 0), ("failed", 1)):
+            self.describe(f"{IS_UP}; mkdir -p reports/a; echo log > reports/a.txt; cp {name}.xml reports/a/b.xml",
+                          keys='results = "reports/**"')
+            self.expect(code, [*ONE, "--faults", "none"], "failed `pays`" if code else "1 seed passed")
+
+    def test_the_limit_of_names_counts_each_once(self):
+        self.write("passed.txt", junit("pays"))
+        Path("many").mkdir()
+        for number in range(51_000):
+            Path(f"many/{number}").hardlink_to("passed.txt")
+        self.describe(f"{IS_UP}; cp passed.txt TEST-a.xml; sleep 2", keys='results = "**/TEST-*.xml"')
+        self.expect(0, [*ONE, "--faults", "none"])
+
     def test_each_entry_must_match_after_a_success(self):
         self.suite("", '["a/reports/*.xml", "typo/*.xml"]')
         self.expect(2, [*ONE, "--faults", "none"], "cannot read `typo/*.xml`", "has not written it")

@@ -102,6 +102,7 @@ bool is_reason_to_skip(std::string_view message) {
 class JunitReader {
  public:
   bool has_other_root() const noexcept { return has_other_root_; }
+  bool has_suite_as_root() const noexcept { return has_suite_as_root_; }
 
   std::expected<JunitFile, std::string> read(const std::string& xml) {
     XML_ParserStruct* const parser = parser_.get();
@@ -143,6 +144,7 @@ class JunitReader {
       return refuse(
           fmt::format("it begins with `<{}>`, and not with `<testsuite>`", printable(element)));
     }
+    has_suite_as_root_ = true;
     if (element == "testsuite") {
       if (file_.timestamp.empty()) file_.timestamp = attribute(pairs, "timestamp");
     } else if (element == "testcase") {
@@ -242,12 +244,18 @@ class JunitReader {
   bool is_in_failure_ = false;
   bool is_in_output_ = false;
   bool has_other_root_ = false;
+  bool has_suite_as_root_ = false;
 };
 
 }  // namespace
 
 std::expected<JunitFile, std::string> parse_junit(std::string_view xml) {
   return JunitReader().read(with_legal_characters(xml));
+}
+
+bool begins_as_junit(std::string_view text) {
+  JunitReader reader;
+  return reader.read(with_legal_characters(text)) || reader.has_suite_as_root();
 }
 
 bool is_other_xml(std::string_view xml) {

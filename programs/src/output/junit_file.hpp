@@ -36,6 +36,9 @@ struct JunitFile {
   std::string timestamp = {};  // of its first suite, as the file has it
 };
 
+// Whether the text is XML whose root is a test suite. It can be just the beginning of a file.
+bool begins_as_junit(std::string_view text);
+
 // Whether the text is XML whose root is no test suite, such as the summary of Maven's Failsafe.
 bool is_other_xml(std::string_view xml);
 

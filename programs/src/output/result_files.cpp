@@ -28,6 +28,14 @@ std::string problem_with_results(int error) {
          "; use a directory that the test can write, such as /tmp";
 }
 
+// Whether a wildcard has matched a file that is not meant as a result, such as Surefire's text
+// report. A file that is called `.xml` and has no root element is a damaged result.
+bool is_other_file(const posix::Executable::ResultFiles::Found& file) {
+  if (file.path == file.pattern) return false;
+  if (file.path.ends_with(".xml")) return is_other_xml(file.content);
+  return file.error == 0 && !begins_as_junit(file.content);
+}
+
 }  // namespace
 
 PassResults read_results(const std::vector<posix::Executable::ResultFiles::Found>& files) {
@@ -39,7 +47,7 @@ PassResults read_results(const std::vector<posix::Executable::ResultFiles::Found
     if (each.content.empty() && (each.error == 0 || each.error == ENOENT)) continue;
     auto parsed = each.error != 0 ? std::unexpected(problem_with_results(each.error))
                                   : parse_junit(each.content);
-    if (!parsed && each.path != each.pattern && is_other_xml(each.content)) continue;
+    if (!parsed && is_other_file(each)) continue;
     satisfied.insert(each.pattern);
     if (parsed && taken.insert(each.path).second) valid.push_back(std::move(*parsed));
     if (!parsed && !results.broken) results.broken = {each.path, parsed.error()};

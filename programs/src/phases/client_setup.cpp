@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "output/junit_file.hpp"
 #include "suite_values.hpp"
 
 namespace piccolo::programs {
@@ -9,9 +10,12 @@ namespace piccolo::programs {
 void collect_results(const sim::ProgramSection& client, ProcessId process,
                      std::optional<ClientErrors>& judge, posix::Executable& program) {
   if (client.results.empty()) return;
-  program.result_files = {result_patterns(client), [&judge, process](const auto& files) {
-                            return !judge || judge->cases().take_results(process, files);
-                          }};
+  program.result_files = {.patterns = result_patterns(client),
+                          .read =
+                              [&judge, process](const auto& files) {
+                                return !judge || judge->cases().take_results(process, files);
+                              },
+                          .is_result = &begins_as_junit};
   program.wrote_output = [&judge, process](int child, std::span<const std::byte> data) {
     if (judge) judge->cases().passes().wrote_output(process, child, data);
   };

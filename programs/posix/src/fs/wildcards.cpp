@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <set>
 #include <utility>
 
 namespace piccolo::posix {
@@ -29,10 +31,12 @@ class Expansion {
 
   // Symbolic links are not followed, because they can form a cycle.
   Paths with_subdirectories(Paths directories) {
+    std::set<std::filesystem::path> seen(directories.begin(), directories.end());
     for (std::size_t at = 0; at < directories.size(); ++at) {
       for (const DirectoryEntry& entry : entries_of(directories[at])) {
-        if (entry.type == S_IFDIR && !entry.name.starts_with('.'))
-          directories.push_back(directories[at] / entry.name);
+        if (entry.type != S_IFDIR || entry.name.starts_with('.')) continue;
+        std::filesystem::path child = directories[at] / entry.name;
+        if (seen.insert(child).second) directories.push_back(std::move(child));
       }
     }
     return directories;
@@ -55,11 +59,14 @@ class Expansion {
  private:
   static constexpr std::size_t names_max = 100'000;
 
-  std::vector<DirectoryEntry> entries_of(const std::filesystem::path& path) {
-    if (is_too_large()) return {};
+  // `**/*.xml` looks into each directory twice, but its names count once.
+  const std::vector<DirectoryEntry>& entries_of(const std::filesystem::path& path) {
+    const auto [place, is_new] = listings_.try_emplace(path.native());
+    std::vector<DirectoryEntry>& entries = place->second;
+    if (!is_new || is_too_large()) return entries;
     const OrErrno<DentryPtr> directory = resolve(caller_, start_, (path / ".").native());
-    if (!directory) return {};
-    std::vector<DirectoryEntry> entries = (*directory)->inode().list(caller_);
+    if (!directory) return entries;
+    entries = (*directory)->inode().list(caller_);
     for (const auto& [name, root] : (*directory)->mounts)
       entries.push_back({name, 0, root->type()});
     names_seen_ += entries.size();
@@ -68,6 +75,7 @@ class Expansion {
 
   const Caller& caller_;
   DentryPtr start_;
+  std::map<std::string, std::vector<DirectoryEntry>> listings_;
   std::size_t names_seen_ = 0;
 };
 
@@ -81,7 +89,9 @@ OrErrno<std::vector<std::string>> expand_wildcards(const Caller& caller, const D
                                                    std::string_view pattern) {
   Expansion expansion(caller, start);
   Expansion::Paths paths(1);
-  for (const std::filesystem::path& name : std::filesystem::path(pattern)) {
+  std::filesystem::path names(pattern);
+  if (names.filename() == "**") names /= "*";
+  for (const std::filesystem::path& name : names) {
     paths = name == "**" ? expansion.with_subdirectories(std::move(paths))
                          : expansion.children(paths, name.native());
   }

@@ -98,7 +98,7 @@ Task<int> ProcessTree::run(std::shared_ptr<const StartInfo> program) {
   running_.emplace(env.executor);
   Process& first = processes_.front();
   Thread& thread = first.threads().front();
-  result_file_error_ = remove_result_files(first);
+  earlier_results_ = remove_result_files(first);
   thread.name_after(settings.path);
   first.execute(thread, *program);
   start(first, thread);
@@ -153,7 +153,7 @@ Task<void> ProcessTree::end(Process* process) {
   const bool is_daemon = settings.may_daemonize && !is_main() && process->parent == init_id &&
                          find(first_id_) == nullptr;
   if (was_first || (is_daemon && first_status_ == 0)) first_status_ = status;
-  if (was_first && !report_result_files(*process, result_file_error_) && status == 0)
+  if (was_first && !report_result_files(*process, earlier_results_) && status == 0)
     first_status_ = W_EXITCODE(1, 0);
   table->retire(*process);
   processes_.remove_if([process](const Process& each) { return &each == process; });

@@ -11,6 +11,7 @@
 #include "piccolo/posix/executable.hpp"
 #include "process/process.hpp"
 #include "process/process_table.hpp"
+#include "process/result_file.hpp"
 
 namespace piccolo::posix {
 
@@ -60,7 +61,7 @@ class ProcessTree {
   Waiter supervisor_;  // waits for the end of the processes, and for the request to stop
   int first_id_ = 0;
   int first_status_ = 0;
-  int result_file_error_ = 0;
+  EarlierResults earlier_results_;
   bool asked_to_stop_ = false;
   std::array<std::weak_ptr<Pipe>, 2> outputs_;  // other programs can open them through /proc
   std::list<Process> processes_;

@@ -1,5 +1,6 @@
 #include "process/result_file.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <utility>
@@ -19,7 +20,18 @@ struct ResultMatch {
   std::string pattern;
   std::string path;
   OrErrno<Place> place;
+
+  StoredInode& file() const { return *place->found->inode().stored(); }
 };
+
+EarlierResults::Version version_of(const StoredInode& file) {
+  return {file.metadata.changed.tv_sec, file.metadata.changed.tv_nsec, file.cache.size()};
+}
+
+bool is_unchanged(const ResultMatch& match, const EarlierResults& earlier) {
+  const auto found = earlier.kept.find(match.path);
+  return found != earlier.kept.end() && found->second == version_of(match.file());
+}
 
 OrErrno<Place> place_of_results(const Caller& caller, const DentryPtr& start,
                                 const std::string& path) {
@@ -31,8 +43,9 @@ OrErrno<Place> place_of_results(const Caller& caller, const DentryPtr& start,
   return place;
 }
 
-// At least one for each pattern. A wildcard only matches regular files.
-std::vector<ResultMatch> matches_of_results(Process& process) {
+// At least one for each pattern. A wildcard only matches regular files, and none that is left from
+// before the start.
+std::vector<ResultMatch> matches_of_results(Process& process, const EarlierResults& earlier) {
   const Executable& settings = process.tree.settings;
   const Caller caller{process.env, process.file_system, process, process.id};
   const OrErrno<DentryPtr> directory =
@@ -53,7 +66,8 @@ std::vector<ResultMatch> matches_of_results(Process& process) {
       if (!has_wildcard(pattern)) {
         matches.push_back({pattern, pattern, std::move(place)});
       } else if (place) {
-        matches.push_back({pattern, path, std::move(place)});
+        ResultMatch match{pattern, path, std::move(place)};
+        if (!is_unchanged(match, earlier)) matches.push_back(std::move(match));
       }
     }
     if (matches.size() == before)
@@ -62,16 +76,22 @@ std::vector<ResultMatch> matches_of_results(Process& process) {
   return matches;
 }
 
-// Returns 0 or a negative error number. `room`: the bytes that all further files may have.
-std::int64_t read_result(StoredInode& file, std::uint64_t room, FoundResult& into) {
+OrErrno<std::string> first_bytes_of(StoredInode& file, std::uint64_t size_max) {
   PageCache& cache = file.cache;
-  if (cache.size() > Executable::ResultFile::bytes_max) return -EFBIG;
-  if (cache.size() > room) return -E2BIG;
-  std::string content(cache.size(), '\0');
+  std::string content(std::min(cache.size(), size_max), '\0');
   std::int64_t result = cache.is_original() ? cache.open_original() : 0;
   if (result >= 0) result = cache.read(nullptr, 0, std::as_writable_bytes(std::span(content)));
-  if (result < 0) return result;
-  into.content = std::move(content);
+  if (result < 0) return std::unexpected(result);
+  return content;
+}
+
+// Returns 0 or a negative error number. `room`: the bytes that all further files may have.
+std::int64_t read_result(StoredInode& file, std::uint64_t room, FoundResult& into) {
+  if (file.cache.size() > Executable::ResultFile::bytes_max) return -EFBIG;
+  if (file.cache.size() > room) return -E2BIG;
+  OrErrno<std::string> content = first_bytes_of(file, room);
+  if (!content) return content.error();
+  into.content = std::move(*content);
   const timespec& modified = file.metadata.modified;
   into.written = WallTime(std::chrono::seconds(modified.tv_sec) + Duration(modified.tv_nsec));
   return 0;
@@ -81,33 +101,54 @@ bool has_results(const Executable& settings) noexcept {
   return settings.result_file || settings.result_files;
 }
 
-}  // namespace
-
-int remove_result_files(Process& process) {
-  if (!has_results(process.tree.settings)) return 0;
-  for (ResultMatch& each : matches_of_results(process)) {
-    // Two patterns can match one file.
-    if (!each.place || each.place->found->is_removed()) continue;
-    if (const std::int64_t result = remove_now(process.env, *each.place, false); result < 0)
-      return static_cast<int>(-result);
-  }
-  return 0;
+bool may_remove(const ResultMatch& match, const Executable& settings) {
+  constexpr std::uint64_t bytes_examined = 4096;
+  if (!settings.result_files || !settings.result_files->is_result || !has_wildcard(match.pattern))
+    return true;
+  const OrErrno<std::string> beginning = first_bytes_of(match.file(), bytes_examined);
+  return beginning && settings.result_files->is_result(*beginning);
 }
 
-bool report_result_files(Process& process, int removal_error) {
-  const Executable& settings = process.tree.settings;
-  if (!has_results(settings)) return true;
+std::vector<FoundResult> found_results(Process& process, const EarlierResults& earlier) {
   std::uint64_t room = std::uint64_t{256} << 20U;
   std::vector<FoundResult> files;
-  for (const ResultMatch& each : matches_of_results(process)) {
+  for (const ResultMatch& each : matches_of_results(process, earlier)) {
     FoundResult& file = files.emplace_back(each.pattern, each.path);
-    file.error = removal_error;
-    if (removal_error != 0) continue;
+    file.error = earlier.error;
+    if (earlier.error != 0) continue;
     file.error =
-        static_cast<int>(each.place ? -read_result(*each.place->found->inode().stored(), room, file)
-                                    : -each.place.error());
+        static_cast<int>(each.place ? -read_result(each.file(), room, file) : -each.place.error());
     room -= file.content.size();
   }
+  return files;
+}
+
+}  // namespace
+
+// Ignoring the earlier results would not be enough, because a build tool such as Gradle does not
+// run tests whose results are up to date.
+EarlierResults remove_result_files(Process& process) {
+  const Executable& settings = process.tree.settings;
+  EarlierResults earlier;
+  if (!has_results(settings)) return earlier;
+  for (ResultMatch& each : matches_of_results(process, {})) {
+    if (!each.place && each.place.error() == -E2BIG) return {E2BIG, {}};
+    // Two patterns can match one file.
+    if (!each.place || each.place->found->is_removed()) continue;
+    if (!may_remove(each, settings)) {
+      earlier.kept[each.path] = version_of(each.file());
+    } else if (const std::int64_t result = remove_now(process.env, *each.place, false);
+               result < 0) {
+      return {static_cast<int>(-result), {}};
+    }
+  }
+  return earlier;
+}
+
+bool report_result_files(Process& process, const EarlierResults& earlier) {
+  const Executable& settings = process.tree.settings;
+  if (!has_results(settings)) return true;
+  std::vector<FoundResult> files = found_results(process, earlier);
   if (settings.result_files) return settings.result_files->read(std::move(files));
   return settings.result_file->read(std::move(files.front().content), files.front().error);
 }

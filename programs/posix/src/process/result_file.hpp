@@ -1,15 +1,29 @@
 #pragma once
 
-// `Executable::result_file` and `result_files`. Both functions take no virtual time, and do nothing
+// `Executable::result_file` and `result_files`. The functions take no virtual time, and do nothing
 // if the program has none.
+
+#include <cstdint>
+#include <ctime>
+#include <map>
+#include <string>
+#include <tuple>
 
 namespace piccolo::posix {
 
 class Process;
 
-// Returns 0, or the error number if the file stays.
-int remove_result_files(Process& process);
+// What was left of the result files when a program started.
+struct EarlierResults {
+  // The seconds and nanoseconds of a file's last change, and its size.
+  using Version = std::tuple<std::time_t, std::int64_t, std::uint64_t>;
+
+  int error = 0;                        // why an earlier result may still be there
+  std::map<std::string, Version> kept;  // the other files that a wildcard matches, by path
+};
+
+EarlierResults remove_result_files(Process& process);
 // False if the file says that the program has failed.
-bool report_result_files(Process& process, int removal_error);
+bool report_result_files(Process& process, const EarlierResults& earlier);
 
 }  // namespace piccolo::posix

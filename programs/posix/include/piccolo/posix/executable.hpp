@@ -163,6 +163,10 @@ struct Executable {
     std::vector<std::string> patterns;
     // Gets at least one element for each pattern.
     std::function<bool(std::vector<Found> files)> read;
+    // Tells by its first bytes whether a file that only wildcards match is a result. If not, the
+    // file is not removed before a start, and `read` only gets it if the program has changed it.
+    // Without this function, all files that match are removed.
+    std::function<bool(std::string_view beginning)> is_result = {};
   };
   std::optional<ResultFiles> result_files = {};
 
