@@ -81,5 +81,26 @@ class Classes(Failing):
         self.assertNotIn("is safer", self.expect(1, [*ONE, "--faults", "none"]))
 
 
+class RunnerThatStaysAlive(SuiteTest):
+    def report(self, write, results="junit.xml"):
+        self.write("passed.txt", junit("passes"))
+        self.write("failed.txt", junit("hook", "refused"))
+        self.describe(f"{IS_UP} && exec cp passed.txt junit.xml; {write}; sleep 999", keys=f'results = "{results}"',
+                      top='duration = "1s"\nrecovery_timeout = "5s"')
+        return self.expect(3, [*ONE, *OUTAGE], "and has not exited")
+
+    def test_the_report_says_that_the_results_were_written(self):
+        report = self.report("cp failed.txt junit.xml")
+        self.assertIn("tests has written its complete results to `junit.xml` (cases: 1, failed: 1), but has not exited", report)
+        self.assertIn("Mocha's `--exit`", report)
+        self.assertNotIn("if it needs longer", report)
+        self.assertIn("some or all results to `*.xml`", self.report("cp failed.txt junit.xml", "*.xml"))
+
+    def test_a_suite_that_is_still_at_work_gets_no_such_advice(self):
+        self.write("junit.xml", junit("left from a local run"))
+        for write in ("true", "echo '<testsuite><testcase/>' > junit.xml"):
+            self.assertNotIn("--exit", self.report(write))
+
+
 if __name__ == "__main__":
     main()

@@ -27,6 +27,10 @@ class ClientErrors final : public Observer {
 
   // See `Executable::request_ended`.
   void request_ended(ProcessId process, int code);
+  // See `Executable::ResultFiles::started`.
+  void set_result_reader(ProcessId process, HealthFacts::ResultReader reader) {
+    facts_.result_readers[process] = std::move(reader);
+  }
   TestCases& cases() noexcept { return cases_; }
 
  private:

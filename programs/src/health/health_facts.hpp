@@ -2,10 +2,14 @@
 
 // All that a run records about its programs, for the classes that judge them.
 
+#include <map>
+#include <memory>
+
 #include "attempts.hpp"
 #include "connections.hpp"
 #include "exchanges.hpp"
 #include "excuses.hpp"
+#include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "processes.hpp"
 #include "program_states.hpp"
@@ -16,6 +20,8 @@ namespace piccolo::programs {
 
 // Create it after all processes, and before the observers that read it.
 struct HealthFacts {
+  using ResultReader = std::weak_ptr<const posix::Executable::ResultFiles::Reader>;
+
   // The arguments must outlive this.
   HealthFacts(sim::Simulation& simulation, const RunProcesses& all, const ProgramStates& known);
 
@@ -28,6 +34,7 @@ struct HealthFacts {
   Exchanges exchanges;  // only recorded if there is a test suite
   Excuses excuses;
   Attempts attempts;
+  std::map<ProcessId, ResultReader> result_readers;  // of the current pass of each suite
 };
 
 }  // namespace piccolo::programs

@@ -1,13 +1,17 @@
 #include "unanswered_requests.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "fault_blame.hpp"
 #include "faults/families.hpp"
+#include "output/result_files.hpp"
+#include "piccolo/config/printable.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
@@ -69,12 +73,63 @@ void add_of_others(const World& world, const HealthFacts& facts,
   }
 }
 
+// The results that a suite has written although it is still running.
+struct WrittenResults {
+  std::string line;
+  bool is_complete = false;  // false for a wildcard, because more files may follow
+};
+
+std::optional<WrittenResults> written_results(const World& world, const HealthFacts& facts,
+                                              ProcessId suite) {
+  const auto found = facts.result_readers.find(suite);
+  const auto reader = found == facts.result_readers.end() ? nullptr : found->second.lock();
+  if (reader == nullptr || !facts.states.of(suite).running_since) return std::nullopt;
+  const auto files = (*reader)();
+  const PassResults results = read_results(files);
+  if (!results.has_valid_file || results.broken || results.missing) return std::nullopt;
+  std::set<std::string> patterns;
+  for (const auto& each : files) patterns.insert(each.pattern);
+  std::set<std::pair<std::string, std::string>> failed;
+  for (const JunitFile::Failure& each : results.cases.failures)
+    failed.emplace(each.class_name, each.name);
+  const bool is_complete =
+      std::ranges::all_of(files, [](const auto& each) { return each.path == each.pattern; });
+  return WrittenResults{
+      one_line(fmt::format("{} has written {} results to `{}` (cases: {}, failed: {}), but has not "
+                           "exited",
+                           world.process_name(suite), is_complete ? "its complete" : "some or all",
+                           fmt::join(patterns, "`, `"), results.cases.cases.size(), failed.size())),
+      is_complete};
+}
+
+// Adds the suites whose results are complete to `finished`.
+Failure::Section lingering_tests(const World& world, const HealthFacts& facts,
+                                 std::set<ProcessId>& finished) {
+  Failure::Section section;
+  for (const RunProcesses::Client& client : facts.processes.clients) {
+    if (!client.must_succeed) continue;
+    std::optional<WrittenResults> written = written_results(world, facts, client.run);
+    if (!written) continue;
+    if (written->is_complete) finished.insert(client.run);
+    section.lines.push_back({std::nullopt, std::move(written->line)});
+  }
+  if (!section.lines.empty()) {
+    section.lines.push_back({std::nullopt,
+                             "a timer or an open connection can keep a runner alive after its last "
+                             "case; if so, use Mocha's `--exit` or Jest's `--forceExit`"});
+  }
+  return section;
+}
+
 // They wait for nothing that the simulator can see.
-Failure::Section busy_tests(const World& world, const HealthFacts& facts) {
+Failure::Section busy_tests(const World& world, const HealthFacts& facts,
+                            const std::set<ProcessId>& finished) {
   Failure::Section section;
   for (const RunProcesses::Client& client : facts.processes.clients) {
     const std::optional<TimePoint> since = facts.states.of(client.run).running_since;
-    if (!client.must_succeed || !since || facts.attempts.has_passed(client.run)) continue;
+    if (!client.must_succeed || !since || facts.attempts.has_passed(client.run) ||
+        finished.contains(client.run))
+      continue;
     section.lines.push_back(
         {std::nullopt,
          fmt::format("{} has been running since {} s; if it needs longer, raise `recovery_timeout`",
@@ -94,7 +149,10 @@ piccolo::detail::RunFacts::Timeout unanswered_requests(
     if (facts.requests.of(process) != nullptr) add_of_attempt(world, facts, process, lines);
   }
   add_of_others(world, facts, is_waiting, lines);
-  if (lines.empty()) return {{busy_tests(world, facts)}, std::nullopt};
+  std::set<ProcessId> finished;
+  Failure::Section lingering = lingering_tests(world, facts, finished);
+  if (lines.empty())
+    return {{std::move(lingering), busy_tests(world, facts, finished)}, std::nullopt};
   Failure::Section section{"requests that were never answered", {}};
   if (lines.size() > shown_max)
     section.heading += fmt::format(", the first {} of {}", shown_max, lines.size());
@@ -107,7 +165,7 @@ piccolo::detail::RunFacts::Timeout unanswered_requests(
                                              format_seconds(line.fault->from.time_since_epoch()));
     blamed |= families_of(line.fault->kind);
   }
-  return {{std::move(section)}, lines.begin()->first, blamed};
+  return {{std::move(lingering), std::move(section)}, lines.begin()->first, blamed};
 }
 
 }  // namespace piccolo::programs

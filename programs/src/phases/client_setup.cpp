@@ -16,6 +16,9 @@ void collect_results(const sim::ProgramSection& client, ProcessId process,
                                 return !judge || judge->cases().take_results(process, files);
                               },
                           .is_result = &begins_as_junit};
+  program.result_files->started = [&judge, process](auto reader) {
+    if (judge) judge->set_result_reader(process, std::move(reader));
+  };
   program.wrote_output = [&judge, process](int child, std::span<const std::byte> data) {
     if (judge) judge->cases().passes().wrote_output(process, child, data);
   };

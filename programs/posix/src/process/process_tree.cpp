@@ -99,6 +99,7 @@ Task<int> ProcessTree::run(std::shared_ptr<const StartInfo> program) {
   Process& first = processes_.front();
   Thread& thread = first.threads().front();
   earlier_results_ = remove_result_files(first);
+  result_reader_ = offer_result_files(first, earlier_results_);
   thread.name_after(settings.path);
   first.execute(thread, *program);
   start(first, thread);
@@ -155,6 +156,7 @@ Task<void> ProcessTree::end(Process* process) {
   if (was_first || (is_daemon && first_status_ == 0)) first_status_ = status;
   if (was_first && !report_result_files(*process, earlier_results_) && status == 0)
     first_status_ = W_EXITCODE(1, 0);
+  if (was_first) result_reader_.reset();
   table->retire(*process);
   processes_.remove_if([process](const Process& each) { return &each == process; });
   // Otherwise a helper that lives on would hide that the server has failed.

@@ -62,6 +62,7 @@ class ProcessTree {
   int first_id_ = 0;
   int first_status_ = 0;
   EarlierResults earlier_results_;
+  std::shared_ptr<const Executable::ResultFiles::Reader> result_reader_;
   bool asked_to_stop_ = false;
   std::array<std::weak_ptr<Pipe>, 2> outputs_;  // other programs can open them through /proc
   std::list<Process> processes_;

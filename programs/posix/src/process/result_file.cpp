@@ -145,6 +145,16 @@ EarlierResults remove_result_files(Process& process) {
   return earlier;
 }
 
+std::shared_ptr<const Executable::ResultFiles::Reader> offer_result_files(
+    Process& process, const EarlierResults& earlier) {
+  const auto& settings = process.tree.settings.result_files;
+  if (!settings || !settings->started) return nullptr;
+  auto reader = std::make_shared<const Executable::ResultFiles::Reader>(
+      [&process, &earlier] { return found_results(process, earlier); });
+  settings->started(reader);
+  return reader;
+}
+
 bool report_result_files(Process& process, const EarlierResults& earlier) {
   const Executable& settings = process.tree.settings;
   if (!has_results(settings)) return true;

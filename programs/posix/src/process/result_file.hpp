@@ -6,8 +6,11 @@
 #include <cstdint>
 #include <ctime>
 #include <map>
+#include <memory>
 #include <string>
 #include <tuple>
+
+#include "piccolo/posix/executable.hpp"
 
 namespace piccolo::posix {
 
@@ -23,6 +26,9 @@ struct EarlierResults {
 };
 
 EarlierResults remove_result_files(Process& process);
+// For `ResultFiles::started`. The arguments must outlive the result.
+std::shared_ptr<const Executable::ResultFiles::Reader> offer_result_files(
+    Process& process, const EarlierResults& earlier);
 // False if the file says that the program has failed.
 bool report_result_files(Process& process, const EarlierResults& earlier);
 

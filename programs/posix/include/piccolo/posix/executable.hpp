@@ -167,6 +167,10 @@ struct Executable {
     // file is not removed before a start, and `read` only gets it if the program has changed it.
     // Without this function, all files that match are removed.
     std::function<bool(std::string_view beginning)> is_result = {};
+    // Returns what `read` would get if the first process ended now.
+    using Reader = std::function<std::vector<Found>()>;
+    // Called at each start. The reader expires when the first process ends.
+    std::function<void(std::weak_ptr<const Reader> reader)> started = {};
   };
   std::optional<ResultFiles> result_files = {};
 
