@@ -113,6 +113,21 @@ TEST_CASE("junit: CTest's failures are in the output of the test") {
         Texts{"FAIL: 14 is not 7", "terminate called after throwing 'E' what(): reset"});
 }
 
+TEST_CASE("junit: what CTest says about a case counts, unless an outage explains it") {
+  const auto after_outage = [](const std::string& message) {
+    return messages_of(
+        "<failure message='" + message + "'/><system-out>14\nFAIL: refused</system-out>",
+        "name='a' classname='a' status='fail'");
+  };
+  const std::string found = "Error regular expression found in output. Regex=";
+  CHECK(after_outage("SEGFAULT") == Texts{"FAIL: refused", "SEGFAULT"});
+  CHECK(after_outage("Timeout") == Texts{"FAIL: refused", "Timeout"});
+  CHECK(after_outage(found + "[1[0-9]]") == Texts{"FAIL: refused", "?" + found + "[1[0-9]]"});
+  for (const std::string& each : Texts{"Failed", "Subprocess aborted", found + "[FAIL]",
+                                       "Required regular expression not found. Regex=[ok]"})
+    CHECK(after_outage(each) == Texts{"FAIL: refused"});
+}
+
 TEST_CASE("junit: patterns see no name of a case, a class, a file or a thread") {
   const auto seen = [](std::string name, std::string class_name, std::string message) {
     return without_names({std::move(name), std::move(message), std::move(class_name)});

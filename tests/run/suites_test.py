@@ -138,6 +138,15 @@ E   refused</failure></testcase></testsuite>""")
         self.write("CTestTestfile.cmake", tests + "add_test(missing ./not-built)\n")
         self.expect(1, [*ONE, *OUTAGE], "failed `missing`", "it was not started: Unable to find executable")
 
+    def test_an_outage_in_an_output_that_ctest_has_cut_gets_a_warning(self):
+        script = f"{IS_UP} && exit; echo FAIL: refused; seq 99; echo FAIL: 14; exit 1"
+        self.write("CTestTestfile.cmake", f'add_test(pays sh -c "{script}")')
+        self.describe("ctest --output-junit junit.xml")
+        self.expect(1, [*ONE, *OUTAGE], "FAIL: 14")
+        self.describe("ctest --output-junit junit.xml --test-output-size-failed 99")
+        self.expect(0, [*ONE, *OUTAGE], "warning: CTest has cut the output of a failed case of tests")
+        self.expect(6, [*ONE, *OUTAGE, "--strict"], "CTest has cut the output")
+
     def test_an_uncaught_exception_names_its_key(self):
         self.write("case.cpp", '#include <cstdlib>\n#include <stdexcept>\n'
                    f'int main() {{ if (std::system("{IS_UP}") != 0) throw std::runtime_error("refused"); }}\n')

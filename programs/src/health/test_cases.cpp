@@ -21,6 +21,9 @@
 namespace piccolo::programs {
 namespace {
 
+constexpr std::string_view cure_for_cut_output =
+    "print less, or raise ctest's --test-output-size-failed";
+
 std::string results_text(const sim::ProgramSection& client) {
   return one_line(fmt::format("`{}`", fmt::join(result_patterns(client), "`, `")));
 }
@@ -151,6 +154,7 @@ bool TestCases::judge_cases(const RunProcesses::Client& client, const PassResult
     const std::string excuse = excuse_of(client, each);
     const bool is_excused = !outages || !excuse.empty();
     if (is_excused) list(client.section, each, excuse);
+    if (outages && is_excused && each.has_cut_output) warn_of_cut_output(client);
     if (each.is_certain) {
       (is_excused ? excused : wrong).push_back(each);
     } else if (!is_excused && !is_known(client, each)) {
@@ -183,6 +187,15 @@ void TestCases::warn_of_doubt(const RunProcesses::Client& client, const FailedCa
        .seed = simulation_.world().seed(),
        .pattern = one_line(client.section + ": " +
                            message_pattern(sim::without_secrets(failed.message)))});
+}
+
+void TestCases::warn_of_cut_output(const RunProcesses::Client& client) {
+  if (!cut_outputs_.insert(client.section).second) return;
+  simulation_.expect_in_some_run(
+      fmt::format("CTest has cut the output of a failed case of {}, and the part that it removed "
+                  "can have a wrong answer; {}",
+                  client.section, cure_for_cut_output),
+      [] { return false; });
 }
 
 std::string TestCases::invariant_of(const RunProcesses::Client& client,
@@ -251,6 +264,8 @@ void TestCases::explain(const RunProcesses::Client& client, std::span<const Fail
         fmt::format("the message is the last line of {}; if that only counts the failures, name "
                     "its JUnit file in `results`",
                     who));
+  if (failed.front().has_cut_output)
+    add(fmt::format("CTest has cut the output of this case; {}", cure_for_cut_output));
   // Some runners repeat the class in the name.
   if (const std::string& class_name = failed.front().class_name; !name.contains(class_name))
     add(fmt::format("the class of the failed case is `{}`", class_name));

@@ -44,6 +44,7 @@ class TestCases {
   bool is_known(const RunProcesses::Client& client, const FailedCase& failed);
   // For a message that is no outage, and not certainly a failure either.
   void warn_of_doubt(const RunProcesses::Client& client, const FailedCase& failed);
+  void warn_of_cut_output(const RunProcesses::Client& client);
   // The first case fails the run.
   void fail(const RunProcesses::Client& client, std::span<const FailedCase> failed);
   void explain(const RunProcesses::Client& client, std::span<const FailedCase> failed);
@@ -60,6 +61,7 @@ class TestCases {
   std::map<std::string, std::set<std::string>> classes_;  // of each case name, in all suites
   std::map<ProcessId, PassResults> results_;
   std::map<std::string, std::uint64_t> cases_;  // that have run, by section
+  std::set<std::string> cut_outputs_;           // the sections that have got that warning
 };
 
 }  // namespace piccolo::programs

@@ -5,11 +5,13 @@
 #include <iterator>
 #include <set>
 #include <span>
+#include <stdexcept>
 #include <utility>
 
 #include "checks/fail_line.hpp"
 #include "cut_messages.hpp"
 #include "message_lines.hpp"
+#include "piccolo/config/pattern.hpp"
 #include "printed_failures.hpp"
 #include "python_tracebacks.hpp"
 #include "secrets/secret_texts.hpp"
@@ -177,9 +179,10 @@ bool has_certain(const Messages& messages) {
   return std::ranges::any_of(messages, &Message::is_certain);
 }
 
-// CTest's own message only says how the program has ended. Without a report of a framework, the
-// last line is the message, as for a command without `results`.
-Messages failures_of_ctest(const JunitFile::Failure& failure, const std::string& own_message) {
+// Without a report of a framework, the last line is the message, as for a command without
+// `results`.
+Messages failures_in_ctest_output(const JunitFile::Failure& failure,
+                                  const std::string& own_message) {
   const TextLines lines = lines_in(*failure.output);
   Messages messages = printed_failures(lines);
   if (own_message == "Timeout") messages.push_back({own_message});
@@ -189,6 +192,40 @@ Messages failures_of_ctest(const JunitFile::Failure& failure, const std::string&
   std::ranges::move(python_failures(printed, as_message(std::span(printed).last(1))),
                     std::back_inserter(messages));
   return messages;
+}
+
+// Whether CTest's FAIL_REGULAR_EXPRESSION, with which its message ends, matches one of `messages`.
+bool is_explained_by(std::string_view expression, const Messages& messages) {
+  const auto pattern = Pattern::parse(expression.substr(0, expression.rfind(']')));
+  try {
+    return pattern && std::ranges::any_of(
+                          messages, [&](const Message& each) { return pattern->is_in(each.text); });
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
+
+// CTest's own message says how the program has ended. An outage explains an abort, which follows an
+// uncaught exception, and a missing PASS_REGULAR_EXPRESSION. It does not explain a crash.
+Messages failures_of_ctest(const JunitFile::Failure& failure, const std::string& own_message) {
+  constexpr std::string_view forbidden_output = "Error regular expression found in output. Regex=[";
+  Messages messages = failures_in_ctest_output(failure, own_message);
+  if (own_message.empty() || own_message.ends_with(" aborted") ||
+      own_message.starts_with("Required regular expression not found") ||
+      std::ranges::count(messages, own_message, &Message::text) > 0)
+    return messages;
+  if (!own_message.starts_with(forbidden_output)) {
+    messages.push_back({own_message});
+  } else if (!is_explained_by(own_message.substr(forbidden_output.size()), messages)) {
+    messages.push_back({own_message, false});
+  }
+  return messages;
+}
+
+// The sentence begins with "[This part" or "The rest", depending on CTest's version.
+bool has_cut_output(const JunitFile::Failure& failure) {
+  return failure.is_of_ctest &&
+         failure.output->contains(" of the test output was removed since it exceeds the threshold");
 }
 
 // The messages of all failures that one element reports, in their order.
@@ -228,12 +265,16 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
       for (Message& message : std::exchange(messages, {}))
         add_entry_of_go(std::move(message.text), messages);
     }
-    const bool is_replaced = std::ranges::count(messages, last, &Message::text) == 0;
+    // Except for a timeout, CTest's message summarises the output, even if it is also a failure.
+    const bool is_replaced = (each.is_of_ctest && last != "Timeout") ||
+                             std::ranges::count(messages, last, &Message::text) == 0;
+    const bool is_cut = has_cut_output(each);
     const std::optional<std::string> whole = completed_message(each.message, body);
     for (Message& message : messages) {
       FailedCase& failed = cases.emplace_back(
           FailedCase{each.name, std::move(message.text), each.class_name, &each,
                      is_replaced ? std::optional(last) : std::nullopt, message.is_certain});
+      failed.has_cut_output = is_cut;
       if (whole && failed.message == last) {
         failed.summary = std::exchange(failed.message, with_type(each, *whole));
         failed.is_completed = true;

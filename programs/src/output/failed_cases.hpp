@@ -24,6 +24,7 @@ struct FailedCase {
   // True if `summary` is this same message, as the runner has cut it. Then `outages` can match
   // both, too.
   bool is_completed = false;
+  bool has_cut_output = false;  // CTest has removed a part of it, so there may be more failures
 };
 
 // The result points into the file.
