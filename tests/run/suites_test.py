@@ -371,6 +371,8 @@ FATAL: the database system is not yet accepting connections
 terminating connection due to administrator command
 server closed the connection unexpectedly
 no connection to the server
+PG::ConnectionBad: PQsocket() can't get socket descriptor
+Stream isn't writeable and enableOfflineQueue options is false
 driver: bad connection
 An I/O error occurred while sending to the backend.
 LOADING Redis is loading the dataset in memory

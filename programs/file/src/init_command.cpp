@@ -100,11 +100,12 @@ constexpr std::string_view first_outages =
 #   'the database system is (shutting down|starting up|in recovery mode|not (yet )?accepting connections)',
 #   'terminating connection|no connection to the server|connection already closed|connection to server .* failed',
 #   'bad connection|conn closed|I/O error occurred while sending|connection attempt failed|is not accepting clients',
+#   'PQsocket\(\) can.t get socket descriptor',
 #   # MySQL and MariaDB
 #   'server has gone away|Lost connection to|Can.t connect to|(Server|Normal) shutdown|Communications link failure|invalid connection',
 #   # Redis, Valkey and Memcached
 #   '(?i)(is )?loading the dataset|BusyLoadingError|CLUSTERDOWN|MASTERDOWN|max retries per request|Unexpected end of stream',
-#   'Could not get a resource from the pool|MemcacheUnexpectedCloseError|no servers configured or available',
+#   'Could not get a resource from the pool|MemcacheUnexpectedCloseError|no servers configured or available|Stream isn.t writeable',
 #   # MongoDB, Cassandra, Neo4j, CouchDB, Elasticsearch, ClickHouse, InfluxDB and MinIO
 #   'AutoReconnect|Mongo(Network|ServerSelection)Error|MongoSocket\w*Exception|(?:interrupted at|in the process of) shutdown',
 #   '(?i)ShutdownInProgress|InterruptedAtShutdown|server selection (error|timeout)|NoHostAvailable|NoNodeAvailable|service ?unavailable',
