@@ -1,7 +1,7 @@
 """What the report of a test suite says about a failed case, and how `known` can name that case."""
 
 from suites_test import IS_UP, ONE, OUTAGE, SuiteTest, junit
-from support import main
+from support import main, piccolo
 
 
 class Failing(SuiteTest):
@@ -100,6 +100,21 @@ class RunnerThatStaysAlive(SuiteTest):
         self.write("junit.xml", junit("left from a local run"))
         for write in ("true", "echo '<testsuite><testcase/>' > junit.xml"):
             self.assertNotIn("--exit", self.report(write))
+
+
+class TrustedNodes(SuiteTest):
+    def describe_node(self, keys):
+        self.write("piccolo.toml", f'duration = "1s"\n[node.db]\nrun = "sleep 999"\n{keys}\n[client.c]\nrun = "sleep 1"\n')
+
+    def test_a_kind_without_effect_names_the_key_that_rules_it_out(self):
+        self.describe_node("trusted = true")
+        self.expect(6, [*ONE, "--faults", "kill", "--jsonl", "log.jsonl"],
+                    "kill had no effect: 0 injected; it needs a node that is not `trusted`")
+        self.expect(6, ["merge", "log.jsonl"], "not `trusted`")
+        self.expect(6, [*ONE, "--faults", "stop"], "`durable`")
+        self.expect(6, [*ONE, "--faults", "power"], "all nodes are `trusted`")
+        self.describe_node("")
+        self.assertNotIn("trusted", piccolo(*ONE, "--faults", "full-disk", "--json").out)
 
 
 if __name__ == "__main__":

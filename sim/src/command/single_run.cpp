@@ -23,6 +23,7 @@
 #include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/run_policy.hpp"
+#include "scenario/traits_of.hpp"
 #include "workers/perform.hpp"
 #include "workers/runner.hpp"
 
@@ -62,6 +63,7 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   head.flags = chosen.flags;
   head.faults = enabled_faults(chosen.scenario);
   head.demanded = demanded_faults(*chosen.world, chosen.scenario);
+  head.ruled_out = faults_ruled_out(chosen.scenario);
   head.seeds = seeds;
   head.strict = strict;
   const bool runs_programs = policy_of(*chosen.world).runs_programs();

@@ -8,16 +8,28 @@
 
 namespace piccolo {
 
+namespace {
+
+// Servers often exit after an error of their files or a lack of descriptors.
+constexpr std::array kinds_that_harm_process{FaultKind::crash, FaultKind::no_descriptors,
+                                             FaultKind::upgrade};
+constexpr std::array kinds_that_harm_host{
+    FaultKind::power_loss, FaultKind::new_address, FaultKind::port_taken,   FaultKind::clock_step,
+    FaultKind::disk_error, FaultKind::full_disk,   FaultKind::torn_write,   FaultKind::damage,
+    FaultKind::new_disk,   FaultKind::read_error,  FaultKind::ignored_sync, FaultKind::recreate};
+
+}  // namespace
+
+bool spares_trusted(FaultKind kind) {
+  return std::ranges::count(kinds_that_harm_process, kind) +
+             std::ranges::count(kinds_that_harm_host, kind) >
+         0;
+}
+
 bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted,
                    const FaultScene& scene) {
-  using enum FaultKind;
-  // Servers often exit after an error of their files or a lack of descriptors.
-  constexpr std::array of_process{crash, no_descriptors, upgrade};
-  constexpr std::array of_host{power_loss, new_address, port_taken,   clock_step,
-                               disk_error, full_disk,   torn_write,   damage,
-                               new_disk,   read_error,  ignored_sync, recreate};
   if (trusted.empty()) return false;
-  if (std::ranges::count(of_process, fault.kind) > 0)
+  if (std::ranges::count(kinds_that_harm_process, fault.kind) > 0)
     return std::ranges::count(trusted, fault.subjects.front()) > 0;
   const auto has_trusted = [&](std::uint32_t subject) {
     const HostId host = host_of_subject(subject, fault, scene);
@@ -25,9 +37,10 @@ bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted,
                                [&](ProcessId node) { return scene.host_of[node] == host; });
   };
   // Either its writes go to another host, or it gets the writes and deletions meant for that one.
-  if (fault.kind == names && has_value(fault, "leads to"))
+  if (fault.kind == FaultKind::names && has_value(fault, "leads to"))
     return std::ranges::any_of(fault.subjects, has_trusted);
-  return std::ranges::count(of_host, fault.kind) > 0 && has_trusted(fault.subjects.front());
+  return std::ranges::count(kinds_that_harm_host, fault.kind) > 0 &&
+         has_trusted(fault.subjects.front());
 }
 
 bool stops_not_durable(const Fault& fault, const FaultScene& scene) {

@@ -9,6 +9,9 @@
 
 namespace piccolo {
 
+// Whether no fault of this kind ever hits a trusted node or its host.
+bool spares_trusted(FaultKind kind);
+
 // The subjects of the fault must be ids.
 bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted, const FaultScene& scene);
 

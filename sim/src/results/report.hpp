@@ -47,6 +47,8 @@ struct CampaignHead {
   // `flags` names them, but typing them would make them the user's choice.
   bool has_default_faults = false;
   std::string control_option = "--control";  // that replays a control run
+  // The enabled kinds that have no target, because all nodes are `trusted`.
+  FaultSet ruled_out = {};
   // The rest only changes the text, and is not in logs.
   bool is_in_test = false;    // each failure has its `shrink` command, and there is no next command
   bool verbose = false;       // with statistics, expected errors, and lists at full length

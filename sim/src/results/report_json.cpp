@@ -107,6 +107,7 @@ Json json_of_head(const CampaignHead& head) {
             {"strict", head.strict}};
   if (head.has_optional_faults) json["optional_faults"] = true;
   if (head.has_default_faults) json["default_faults"] = true;
+  if (!head.ruled_out.empty()) json["ruled_out_by_trusted"] = head.ruled_out.to_string();
   if (head.control_option != CampaignHead().control_option)
     json["control_option"] = head.control_option;
   return json;
@@ -291,6 +292,7 @@ CampaignHead head_in(const Json& json) {
   head.demanded = fault_set_in(json.at("demanded_faults"));
   head.has_optional_faults = json.value("optional_faults", false);
   head.has_default_faults = json.value("default_faults", false);
+  head.ruled_out = fault_set_in(json.value("ruled_out_by_trusted", Json("none")));
   head.control_option = one_line(json.value("control_option", head.control_option));
   json.at("first_seed").get_to(head.seeds.first);
   json.at("last_seed").get_to(head.seeds.last);

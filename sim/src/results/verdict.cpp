@@ -123,12 +123,20 @@ bool is_whole(const Report& report) {
          (end == CampaignEnd::all_seeds || end == CampaignEnd::time_budget);
 }
 
-Shortfall shortfall_of(FaultKind kind, const RunTotals& totals, bool fails) {
+Shortfall shortfall_of(FaultKind kind, const Report& report, bool fails) {
+  std::string_view needs = rules_of(kind).needs;
+  if (report.head.ruled_out.has(kind)) {
+    needs = kind == FaultKind::stop ? "a node that is `durable`, or not `trusted`"
+                                    : "a node that is not `trusted`, so leave this kind out";
+  }
   return {fmt::format("{} takes effect", fault_kind_name(kind)),
           fmt::format("{} had no effect: {} injected; it needs {}", fault_kind_label(kind),
-                      grouped(totals.faults[kind].injected), rules_of(kind).needs),
+                      grouped(report.result.totals.faults[kind].injected), needs),
           fails};
 }
+
+// For faults without an effect, if more seeds would not help some of them.
+constexpr std::string_view all_are_trusted = "; all nodes are `trusted`, which rules some out";
 
 void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to) {
   const CampaignHead& head = report.head;
@@ -146,16 +154,16 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
     if (kind == FaultKind::clock_step && !demanded) continue;
     const bool is_chosen = demanded || !head.has_default_faults;
     if (demanded && has_quiet_periods) {
-      to.push_back(shortfall_of(kind, totals, head.strict));
+      to.push_back(shortfall_of(kind, report, head.strict));
       to.back().text += "; the tests have stopped the faults, so let them do that less often";
     } else if ((head.strict && is_chosen) || (demanded && is_whole(report))) {
-      to.push_back(shortfall_of(kind, totals, true));
+      to.push_back(shortfall_of(kind, report, true));
     } else if (demanded || report.result.planned > 0) {
       // A single run rarely uses all random kinds, so there is no warning about them.
       ineffective.push_back(kind);
     }
   }
-  if (ineffective.size() == 1) to.push_back(shortfall_of(ineffective.front(), totals, false));
+  if (ineffective.size() == 1) to.push_back(shortfall_of(ineffective.front(), report, false));
   if (ineffective.size() < 2) return;
   std::vector<std::string_view> names;
   names.reserve(ineffective.size());
@@ -164,6 +172,8 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
                 fmt::format("these faults had no effect: {}; run more seeds, or leave them out",
                             fmt::join(names, ", ")),
                 false});
+  if (std::ranges::any_of(ineffective, [&](FaultKind each) { return head.ruled_out.has(each); }))
+    to.back().text += all_are_trusted;
 }
 
 // Not each family applies to each system, but one of a list must.
@@ -179,6 +189,7 @@ void add_families_without_effect(const Report& report, std::vector<Shortfall>& t
   to.push_back({"the families take effect",
                 "no fault of the chosen families had an effect; run more seeds, or choose others",
                 true});
+  if (!report.head.ruled_out.empty()) to.back().text += all_are_trusted;
 }
 
 // A run that fails ends early, so then it means nothing that a check did not run.

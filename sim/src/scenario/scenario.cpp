@@ -7,6 +7,7 @@
 #include "faults/pacing.hpp"
 #include "faults/rules.hpp"
 #include "faults/themes.hpp"
+#include "faults/trusted_nodes.hpp"
 #include "faults/tuning.hpp"
 #include "piccolo/core/random.hpp"
 #include "scenario/traits_of.hpp"
@@ -44,6 +45,20 @@ SystemTraits traits_of(const Scenario& scenario) {
   traits.has_network = hosts > 1;
   traits.has_several_nodes = nodes > 1;
   return traits;
+}
+
+FaultSet faults_ruled_out(const Scenario& scenario) {
+  const SystemTraits traits = traits_of(scenario);
+  FaultSet kinds;
+  if (traits.has_untrusted_node) return kinds;
+  const FaultSet enabled = enabled_faults(scenario);
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const bool is_spared =
+        kind == FaultKind::stop ? !traits.has_restartable_node : spares_trusted(kind);
+    if (is_spared && enabled.has(kind)) kinds.add(kind);
+  }
+  return kinds;
 }
 
 Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t seed) {

@@ -7,4 +7,7 @@ namespace piccolo::sim {
 
 SystemTraits traits_of(const Scenario& scenario);
 
+// The enabled kinds of faults that no node can get, because all nodes are `trusted`.
+FaultSet faults_ruled_out(const Scenario& scenario);
+
 }  // namespace piccolo::sim
