@@ -138,15 +138,36 @@ function fillDepth() {
   }
 }
 
+function isRuledOut(kind) {
+  return (report.ruled_out_by_trusted ?? '').split(',').includes(kind);
+}
+
+// The kinds that could have had an effect, but had none.
+function kindsWithoutEffect() {
+  return report.without_effect.filter(kind => !isRuledOut(kind));
+}
+
 function fillFaults() {
   const table = byId('faults-table');
-  const never = new Set(report.without_effect);
-  byId('faults-note').textContent = never.size === 0 ? 'Observed: the fault affected a node or a kernel. Every enabled kind had an effect.'
-    : `Observed: the fault affected a node or a kernel. Kinds without effect: ${[...never].join(', ')}.`;
+  const ruledOut = report.without_effect.filter(isRuledOut);
+  const never = new Set(kindsWithoutEffect());
+  const notes = ['Observed: the fault affected a node or a kernel.'];
+  if (never.size > 0) notes.push(`Kinds without effect: ${[...never].join(', ')}.`);
+  if (ruledOut.length > 0) notes.push(`All nodes are trusted, which rules out these kinds: ${ruledOut.join(', ')}.`);
+  if (never.size === 0) notes.push(`Every ${ruledOut.length > 0 ? 'other' : 'enabled'} kind had an effect.`);
+  byId('faults-note').textContent = notes.join(' ');
   tableHead(table, ['kind', '#injected', '#observed', '']);
   for (const [kind, { injected, observed }] of Object.entries(report.faults)) {
     if (injected === 0 && observed === 0 && !never.has(kind)) continue;
     tableRow(table, [kind, injected, observed, never.has(kind) ? 'no effect' : ''], never.has(kind) ? 'never' : '');
+  }
+}
+
+// These are lines of the summary, and they quote the names and messages of tests.
+function fillSuiteTexts() {
+  for (const part of ['coverage', 'excused']) {
+    byId(part).hidden = data[part] === '';
+    byId(`${part}-text`).textContent = data[part];
   }
 }
 
@@ -213,7 +234,7 @@ function drawDetection() {
 }
 
 function drawFaults() {
-  const kinds = Object.entries(report.faults).filter(([kind, count]) => count.injected > 0 || report.without_effect.includes(kind));
+  const kinds = Object.entries(report.faults).filter(([kind, count]) => count.injected > 0 || kindsWithoutEffect().includes(kind));
   const bars = (label, key, name) => ({ label, data: kinds.map(([, count]) => count[key]), colourName: name });
   charts.push(new Chart(byId('faults-chart'), {
     type: 'bar', data: { labels: kinds.map(([kind]) => kind), datasets: [bars('injected', 'injected', 'k2'), bars('observed', 'observed', 'k1')] },
@@ -242,6 +263,7 @@ function paintCharts() {
 fillHead();
 fillFailures();
 fillKnown();
+fillSuiteTexts();
 fillDepth();
 fillSometimes();
 fillFaults();

@@ -15,6 +15,24 @@ function storyRow(item, text, className) {
   return row;
 }
 
+// The test case that has failed the run, if there is one.
+function failedCase() {
+  return data.operations.findLast(each => each.outcome === 'wrong' && each.text === data.violation.invariant);
+}
+
+// A pass goes on after a case has failed, so the last faults can have nothing to do with that case.
+// The list opens at the first fault within the case, or else at the last one before it.
+function scrollStory(list) {
+  const failed = failedCase();
+  if (!failed || data.faults.length === 0) {
+    list.scrollTop = list.scrollHeight;
+    return;
+  }
+  const within = data.faults.findIndex(fault => failed.from <= fault.from && fault.from <= failed.until);
+  const index = within >= 0 ? within : Math.max(0, data.faults.findLastIndex(fault => fault.from < failed.from));
+  list.scrollTop += list.querySelectorAll('button')[index].getBoundingClientRect().top - list.getBoundingClientRect().top;
+}
+
 function fillStory() {
   const list = byId('story');
   data.faults.forEach((fault, index) => {
@@ -25,7 +43,7 @@ function fillStory() {
   if (!data.violation) return;
   byId('story-title').textContent = 'Faults and failure';
   list.append(storyRow({ type: 'violation', index: 0 }, `${data.violation.invariant} failed`, 'of-failure'));
-  list.scrollTop = list.scrollHeight;
+  scrollStory(list);
 }
 
 function markStory() {
@@ -44,7 +62,7 @@ function showRequest(sent) {
 function showStory() {
   if (!data.violation) return showSpan(0, runEnd);
   if (data.violation.liveness && data.violation.cause_at !== null) return showRequest(data.violation.cause_at);
-  const failed = data.operations.findLast(each => each.outcome === 'wrong' && each.text === data.violation.invariant);
+  const failed = failedCase();
   if (failed) {
     const around = Math.max(failed.until - failed.from, 2e6);
     return showSpan(failed.from - around, failed.until + around);

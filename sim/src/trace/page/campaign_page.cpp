@@ -1,13 +1,15 @@
+#include "trace/page/campaign_page.hpp"
+
 #include <nlohmann/json.hpp>
 
-#include "piccolo/sim/detail/report_page.hpp"
+#include "piccolo/config/printable.hpp"
 #include "trace/page/fill_page.hpp"
 #include "trace/page/page_files.hpp"
 
 namespace piccolo::sim {
 
 std::string campaign_page(std::string_view report, std::span<const FoundFailure> found,
-                          std::span<const std::string> signatures) {
+                          std::span<const std::string> signatures, const SuiteTexts& texts) {
   using PageJson = nlohmann::ordered_json;
   PageJson positions = PageJson::array();
   PageJson seeds = PageJson::array();
@@ -19,8 +21,15 @@ std::string campaign_page(std::string_view report, std::span<const FoundFailure>
   }
   const PageJson json{{"report", PageJson::parse(report)},
                       {"signatures", signatures},
+                      {"coverage", printable_lines(texts.coverage)},
+                      {"excused", printable_lines(texts.excused)},
                       {"found", {{"position", positions}, {"seed", seeds}, {"group", groups}}}};
   return fill_page(embedded_campaign_page(), script_text(json));
+}
+
+std::string campaign_page(std::string_view report, std::span<const FoundFailure> found,
+                          std::span<const std::string> signatures) {
+  return campaign_page(report, found, signatures, {});
 }
 
 }  // namespace piccolo::sim
