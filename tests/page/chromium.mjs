@@ -392,6 +392,23 @@ test('the campaign page has groups, charts and numbers', () => visit('campaign',
   await page.locator('#theme').click();
 }));
 
+test('the page of a suite has its coverage and its excused messages, as text', withPrograms, () => visit('suite', '', async page => {
+  assert.match(await page.locator('#coverage-text').innerText(), /^cases of `tests`: \d of 2 met a fault/);
+  assert.match(await page.locator('#excused-text').innerText(), /asks: outage <img src=x onerror=intruded=1>/);
+  assert.equal(await page.locator('img').count(), 0);
+}));
+
+test('the page of a campaign does not mark the kinds that trusted rules out', withPrograms, () => visit('trusted', '', async page => {
+  assert.match(await page.locator('#faults-note').textContent(), /trusted, which rules out these kinds: .*power-loss/);
+  assert.doesNotMatch((await page.locator('#faults-table tr.never').allTextContents()).join(), /power-loss/);
+}));
+
+test('the list of faults opens at the failed case', withPrograms, () => visit('case', '', async page => {
+  const [list, fault] = [await page.locator('#story').boundingBox(), await page.locator('#story button').first().boundingBox()];
+  assert.ok(await page.evaluate(() => document.getElementById('story').scrollHeight) > list.height + 50);
+  assert.ok(Math.abs(fault.y - list.y) < 2, `${fault.y} and ${list.y}`);
+}));
+
 test('a pan over 100,000 events is smooth', () => visit('large', '', async page => {
   const figures = await page.evaluate(async () => {
     const end = piccolo.view.base.domain()[1];

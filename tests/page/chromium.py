@@ -37,6 +37,20 @@ run = "v='<img/src=x/onerror=intruded=1>'; curl -so /dev/null -d $v db:8000; ech
 [faults]
 kinds = "none"
 """
+# Two cases take 2 s each, and their names and messages are HTML. `{}` is the message of the first one if its requests fail.
+SUITE = """duration = "4s"
+[node.db]
+run = "exec /usr/bin/python3 -m http.server 8000 2>/dev/null"
+ready = "curl -fsI localhost:8000"
+trusted = true
+[client.tests]
+run = '''html='&lt;img src=x onerror=intruded=1>'
+sleep 1; curl -fsIm1 db:8000 || failure="<failure message='{} $html'/>"; sleep 1; sleep 2
+echo "<testsuite><testcase name='asks' time='2'>$failure</testcase><testcase name='$html' time='2'/></testsuite>" > junit.xml'''
+must_succeed = true
+results = "junit.xml"
+outages = ['outage']
+"""
 
 
 def skip(reason):
@@ -96,6 +110,14 @@ def main():
             write(pages / "programs.html", run, "replay", "1", "-f", str(pages / "piccolo.toml"))
             (pages / "piccolo.toml").write_text(LOST_VALUE, encoding="utf-8")
             write(pages / "path.html", run, "replay", "1", "-f", str(pages / "piccolo.toml"))
+            (pages / "piccolo.toml").write_text(SUITE.format("outage"), encoding="utf-8")
+            campaign = (run, "sim", "--seeds", "1..2", "--shard", "none", "-f", str(pages / "piccolo.toml"))
+            outage = "--fault=500ms db refuses connections for 1s"
+            write(pages / "suite.html", *campaign, outage)
+            write(pages / "trusted.html", *campaign)
+            (pages / "piccolo.toml").write_text(SUITE.format("wrong"), encoding="utf-8")
+            later = [f"--fault={2500 + 30 * each}ms pause db for 10ms" for each in range(40)]
+            write(pages / "case.html", run, "replay", "1", outage, *later, "-f", str(pages / "piccolo.toml"))
         words = ["node", str(HERE / "chromium.mjs"), str(folder), made, shutil.which("chromium")]
         sys.exit(subprocess.run(words, timeout=500, check=False).returncode)
 

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "piccolo/sim/usage.hpp"
+#include "results/program_summary.hpp"
 #include "results/whole_file.hpp"
+#include "trace/page/campaign_page.hpp"
 #include "trace/page/run_page.hpp"
 #include "workers/perform.hpp"
 
@@ -58,8 +60,13 @@ void FoundFailures::add(const RunResult& run) {
 
 void FoundFailures::write_page(const ReportFlags& flags, const Report& report) const {
   if (!flags.report) return;
+  const RunTotals& totals = report.result.totals;
+  CampaignHead in_full = report.head;
+  in_full.verbose = true;
+  const SuiteTexts texts{report.head.faults.empty() ? "" : tell_coverage(report.head, totals),
+                         tell_excused(in_full, totals)};
   write_whole_file("--report", *flags.report,
-                   campaign_page(json_report(report), found_, signatures_));
+                   campaign_page(json_report(report), found_, signatures_, texts));
 }
 
 }  // namespace piccolo::sim
