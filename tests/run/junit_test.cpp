@@ -1,5 +1,6 @@
 #include <fstream>
 #include <iterator>
+#include <map>
 
 #include "output/announced_cases.hpp"
 #include "output/case_excerpt.hpp"
@@ -9,6 +10,7 @@
 #include "output/message_lines.hpp"
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
+#include "run/case_counts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -361,6 +363,24 @@ TEST_CASE("junit: cases are placed over the traffic of their pass, unless they r
   CHECK(starts(10s, 2s, 8s) == Times{2500ms, 4500ms});  // hooks have used the rest
   CHECK(starts(10s, 9s, 10s) == Times{6s, 7s});         // only the last case has made requests
   CHECK(starts(3s, 0s, 3s).empty());
+}
+
+TEST_CASE("the counts of cases add up in any order, and stay sorted") {
+  rc::prop("any passes", [](const std::vector<std::vector<std::uint8_t>>& passes) {
+    std::vector<sim::RunTotals::Case> sums;
+    std::map<std::string, std::uint64_t> wanted;
+    for (const auto& pass : passes) {
+      std::vector<sim::RunTotals::Case> counts;
+      for (const std::uint8_t number : pass) {
+        counts.push_back({"tests", "", std::to_string(number), 1});
+        ++wanted[counts.back().name];
+      }
+      sim::add_cases(sums, counts);
+    }
+    RC_ASSERT(std::ranges::equal(sums, wanted, [](const auto& sum, const auto& each) {
+      return sum.name == each.first && sum.passes == each.second;
+    }));
+  });
 }
 
 TEST_CASE("messages that only differ in ids are one, but not those with another status") {

@@ -1,7 +1,10 @@
 #include "run/case_counts.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <tuple>
+#include <utility>
 
 namespace piccolo::sim {
 
@@ -10,19 +13,29 @@ void add_cases(std::vector<RunTotals::Case>& to, const std::vector<RunTotals::Ca
   const auto key = [](const RunTotals::Case& each) {
     return std::tie(each.client, each.class_name, each.name);
   };
+  // Inserting each new case at its place would take quadratic time, so they are merged at the end.
+  std::map<decltype(key(to.front())), RunTotals::Case> fresh;
   for (const RunTotals::Case& added : from) {
-    const auto sum = std::ranges::lower_bound(to, key(added), {}, key);
-    if (sum == to.end() || key(*sum) != key(added)) {
-      to.insert(sum, added);
-      if (to.size() > cases_max) to.pop_back();
-      continue;
-    }
+    const auto place = std::ranges::lower_bound(to, key(added), {}, key);
+    const bool is_old = place != to.end() && key(*place) == key(added);
+    if (!is_old && fresh.try_emplace(key(added), added).second) continue;
+    RunTotals::Case* const sum = is_old ? &*place : &fresh.at(key(added));
     if (added.failed_runs > 0 && (sum->failed_runs == 0 || added.failure < sum->failure))
       sum->failure = added.failure;
     sum->passes += added.passes;
     sum->met_faults += added.met_faults;
     sum->failed_runs += added.failed_runs;
   }
+  if (fresh.empty()) return;
+  std::vector<RunTotals::Case> all;
+  auto old = to.begin();
+  for (auto& [its_key, each] : fresh) {
+    for (; old != to.end() && key(*old) < its_key; ++old) all.push_back(std::move(*old));
+    all.push_back(std::move(each));
+  }
+  std::move(old, to.end(), std::back_inserter(all));
+  all.resize(std::min(all.size(), cases_max));
+  to = std::move(all);
 }
 
 }  // namespace piccolo::sim
