@@ -55,6 +55,15 @@ Connection* victim_of(const HupAny& fault, const WorldImpl& world) {
   return picked_connection(candidates, fault.pick);
 }
 
+Connection* named_connection(const Hup& fault, WorldImpl& world) {
+  for (const HostId host : {fault.a, fault.b}) {
+    for (TcpEnd* const end : world.host(host).ends) {
+      if (end->connection().id == fault.pick && is_open(*end)) return &end->connection();
+    }
+  }
+  return nullptr;
+}
+
 void hang_up_victim(Connection* victim, HangUp how) {
   if (victim != nullptr) hang_up_both(*victim, how, beginning_hup(victim->world).get());
 }
@@ -76,6 +85,14 @@ std::string detail::FaultEffects::remark_on(const World& world, const Hup& fault
 
 std::string detail::FaultEffects::remark_on(const World& world, const HupAny& fault) {
   return remark_on_victim(victim_of(fault, *world.impl_));
+}
+
+std::string detail::FaultEffects::remark_on_connection(const World& world, const Hup& fault) {
+  return remark_on_victim(named_connection(fault, *world.impl_));
+}
+
+void detail::FaultEffects::hang_up_connection(World& world, const Hup& fault) {
+  hang_up_victim(named_connection(fault, *world.impl_), fault.how);
 }
 
 void Hup::apply(WorldImpl& world) const { hang_up_victim(victim_of(*this, world), how); }

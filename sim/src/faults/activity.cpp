@@ -93,12 +93,14 @@ void Activity::read(const StreamEnd& end, std::span<const std::byte> data) {
 }
 
 void Activity::wrote(const StreamEnd& end, std::span<const std::byte> /*data*/) {
+  if (reports_calls_ && end.role == Role::client && end.process < programs_.size())
+    stream_step(end, host_of(end.remote, end.process), steps::call);
   if (!is_node(end.process)) return;
   Stream& stream = stream_of(end);
   const Program& program = programs_[end.process];
   if (program.has_unsynced_data && stream.peer != program.host)
     step(end.process, steps::unsynced_send);
-  if (std::exchange(stream.is_unanswered, false)) reply(end.process, stream.peer);
+  if (std::exchange(stream.is_unanswered, false)) reply(end.process, stream.peer, &end);
 }
 
 void Activity::stream_failed(const StreamEnd& end, const std::error_code&) {
@@ -219,9 +221,22 @@ void Activity::request(ProcessId process, HostId from) {
   step(process, steps::request);
 }
 
-void Activity::reply(ProcessId process, HostId to) {
+void Activity::stream_step(const StreamEnd& end, HostId peer, std::string_view name) {
+  const HostId own = programs_[end.process].host;
+  if (listener_ == nullptr || peer == own) return;
+  if (reports_calls_) ++steps_on_links_[{end.role, own, peer}];
+  listener_->used_stream(end, peer, name);
+}
+
+std::uint64_t Activity::steps_on_link(Role role, HostId from, HostId to) const {
+  const auto found = steps_on_links_.find({role, from, to});
+  return found == steps_on_links_.end() ? 0 : found->second;
+}
+
+// Without `end`, it is a datagram.
+void Activity::reply(ProcessId process, HostId to, const StreamEnd* end) {
   if (to == programs_[process].host) return;
-  step(process, steps::reply);
+  end != nullptr ? stream_step(*end, to, steps::reply) : step(process, steps::reply);
   if (!is_client_host(to)) return;
   programs_[process].is_recovering = false;
   ++replies_to_clients_;

@@ -4,9 +4,11 @@
 // busiest node, and the steps and probes that every program has without asking.
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -24,6 +26,8 @@ class Activity final : public Observer {
    public:
     // One of steps.hpp.
     virtual void made_step(ProcessId process, std::string_view name) = 0;
+    // A call or a reply on this stream, whose other end is on the host `peer`.
+    virtual void used_stream(const StreamEnd& end, HostId peer, std::string_view name) = 0;
     // An operation on a file or a log line, which the process has now had `count` times.
     virtual void passed(ProcessId process, std::string_view probe, std::uint64_t count) = 0;
 
@@ -36,6 +40,10 @@ class Activity final : public Observer {
   void report_to(Listener& listener) noexcept { listener_ = &listener; }
   // Appends each request that it reports. The world must not run after the list is destroyed.
   void list_requests_in(std::vector<detail::ServedRequest>& list) noexcept { requests_ = &list; }
+  // Calls are frequent, so they are only steps after this.
+  void report_calls() noexcept { reports_calls_ = true; }
+  // The calls or the replies from one host to another, since both this and `report_to`.
+  std::uint64_t steps_on_link(Role role, HostId from, HostId to) const;
 
   // Sets `used_links` and `used_files`.
   void describe(FaultScene& scene) const;
@@ -93,7 +101,8 @@ class Activity final : public Observer {
   void count_message(ProcessId process, HostId from);
   std::uint64_t load_of(const Program& program) const noexcept;
   void request(ProcessId process, HostId from);
-  void reply(ProcessId process, HostId to);
+  void reply(ProcessId process, HostId to, const StreamEnd* end = nullptr);
+  void stream_step(const StreamEnd& end, HostId peer, std::string_view name);
   void step(ProcessId process, std::string_view name) const;
   void probe(ProcessId process, const std::string& name);
 
@@ -112,6 +121,8 @@ class Activity final : public Observer {
   std::vector<std::vector<HostId>> callees_;  // of each host, sorted
   std::set<std::pair<HostId, std::string>> files_;
   std::unordered_map<std::uint64_t, std::uint64_t> probe_counts_;  // by process and name
+  std::map<std::tuple<Role, HostId, HostId>, std::uint64_t> steps_on_links_;
+  bool reports_calls_ = false;
   std::uint64_t replies_to_clients_ = 0;
   std::size_t unsynced_programs_ = 0;
 };

@@ -40,6 +40,12 @@ void FaultSchedule::add(Fault added) {
   if (fault.lasting.count() > 0) world_.at(until, [this, &entry] { end(entry); });
 }
 
+void FaultSchedule::add_at_step(Fault fault, ConnectionId connection) {
+  if (hits_stream_of_step(fault)) fault.pick = connection;
+  Entry& entry = entries_.emplace_back(std::move(fault));
+  world_.at(world_.now(), [this, &entry] { begin_now(entry); });
+}
+
 void FaultSchedule::wait_for_moment(Entry& entry) {
   entry.steps_left = entry.fault.moment->nth;
   waiting_.push_back(&entry);
@@ -100,6 +106,11 @@ void FaultSchedule::made_step(ProcessId process, std::string_view name) {
   step({process, name, false});
 }
 
+void FaultSchedule::used_stream(const StreamEnd& end, HostId peer, std::string_view name) {
+  if (name != steps::call) remember({end.process, name, false});
+  step({end.process, name, false, 0, end.connection, peer});
+}
+
 void FaultSchedule::passed(ProcessId process, std::string_view probe, std::uint64_t count) {
   step({process, probe, true, count});
 }
@@ -127,13 +138,27 @@ bool FaultSchedule::fits(const Fault& fault, const Step& step) {
   return key % 3 == 0 && mix(key, step.count) % (step.count * step.count) < 9;
 }
 
+// A fault between two hosts only counts the calls between them, and a hang-up of "that stream" only
+// their replies.
+bool FaultSchedule::is_on_its_link(const Fault& fault, const Step& step) const {
+  const bool is_of_link = step.name == steps::call && !step.is_probe &&
+                          fault.subjects.size() == 2 && has_value(fault, "{end}");
+  if (!is_of_link && !hits_stream_of_step(fault)) return true;
+  const auto names = [&fault](HostId host) {
+    return std::ranges::any_of(fault.subjects,
+                               [host](std::uint32_t each) { return each == host || !is_id(each); });
+  };
+  return step.connection != 0 && names(step.peer) && names(world_.process_host(step.process));
+}
+
 void FaultSchedule::step(const Step& step) {
   bool has_taken_rare = false;  // two faults at one step would only hide each other
   for (Entry* const waiting : waiting_) {
     Entry& entry = *waiting;
     if (has_taken_rare && entry.fault.moment->name.empty()) continue;
     if (!fits(entry.fault, step) || !concerns(entry, step.process, step.is_probe)) continue;
-    if (--entry.steps_left > 0) continue;
+    if (!is_on_its_link(entry.fault, step) || --entry.steps_left > 0) continue;
+    if (hits_stream_of_step(entry.fault)) entry.fault.pick = step.connection;
     Moment& moment = *entry.fault.moment;
     if (moment.name.empty()) {  // for the log
       moment.name = step.name;

@@ -40,6 +40,8 @@ class FaultSchedule final : public Observer, public Activity::Listener {
 
   // Its time must not have passed.
   void add(Fault fault);
+  // For a fault whose step on this connection is being made. It begins after the current event.
+  void add_at_step(Fault fault, ConnectionId connection);
   // The faults that were added so far do not begin any more, except those of all links.
   void cancel() noexcept;
   // No fault of these families begins.
@@ -73,6 +75,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void storage_begun(ProcessId process, const StorageRequest& request) override;
   void reached(ProcessId process, std::string_view name) override;
   void made_step(ProcessId process, std::string_view name) override;
+  void used_stream(const StreamEnd& end, HostId peer, std::string_view name) override;
   void passed(ProcessId process, std::string_view probe, std::uint64_t count) override;
 
  private:
@@ -90,7 +93,9 @@ class FaultSchedule final : public Observer, public Activity::Listener {
     ProcessId process;
     std::string_view name;
     bool is_probe;
-    std::uint64_t count = 0;  // how often the process has made it; 0 if that is not known
+    std::uint64_t count = 0;      // how often the process has made it; 0 if that is not known
+    ConnectionId connection = 0;  // of a call or a reply on a stream
+    HostId peer = 0;              // at the other end of that
   };
   struct KnownStep {
     ProcessId process;
@@ -108,6 +113,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void choose_moment(Entry& entry);
   std::uint64_t learn(const Step& step);  // returns its count
   static bool fits(const Fault& fault, const Step& step);
+  bool is_on_its_link(const Fault& fault, const Step& step) const;
   void step(const Step& step);
   void remember(const Step& step);
   void note_moments_of(const Fault& fault);

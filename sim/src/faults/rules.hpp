@@ -137,9 +137,15 @@ struct HupForm {
     reset_inside,
     end_inside,
     reset_before,
-    end_before
+    end_before,
+    reset_that,
+    end_that
   };
 };
+// Whether it hangs up the stream of the step at which it begins.
+inline bool hits_stream_of_step(const Fault& fault) noexcept {
+  return fault.kind == FaultKind::hup && fault.form >= HupForm::reset_that;
+}
 struct LinkForm {  // of all kinds that affect one link
   enum : std::uint8_t { one_way, both_ways, all };
 };

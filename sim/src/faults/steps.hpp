@@ -9,6 +9,8 @@ namespace piccolo::steps {
 
 inline constexpr std::string_view request = "request";  // a node has read one, and not answered
 inline constexpr std::string_view reply = "reply";      // a node answers a request
+// A node or a client writes to a stream that it has opened to another host.
+inline constexpr std::string_view call = "call";
 inline constexpr std::string_view acknowledgement = "acknowledgement";  // a reply to a client
 inline constexpr std::string_view unsynced_send = "unsynced send";  // after a write, before a sync
 // To a client, while any node has written and not synced.
@@ -21,6 +23,6 @@ inline constexpr std::string_view disk_error = "disk error";  // a node gets EIO
 
 inline constexpr std::array automatic{
     request,      reply,    acknowledgement, unsynced_send, unsynced_acknowledgement,
-    reconnection, recovery, large_write,     disk_error};
+    reconnection, recovery, large_write,     disk_error,    call};
 
 }  // namespace piccolo::steps

@@ -194,7 +194,7 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
 // At a fixed time, directly at the step, at its first occurrence, at a step of its own target, or
 // at a named operation on files.
 void add_simpler_moments(Faults& faults, const Fault& fault) {
-  if (!fault.moment) return;
+  if (!fault.moment || hits_stream_of_step(fault)) return;
   const auto add = [&](const std::optional<Moment>& moment) {
     faults.push_back(fault);
     faults.back().moment = moment;

@@ -79,6 +79,9 @@ class FaultEffects {
   // The `remark` of a hang-up, if it were injected now.
   static std::string remark_on(const World& world, const Hup& fault);
   static std::string remark_on(const World& world, const HupAny& fault);
+  // The same and the hang-up itself, for a `Hup` whose `pick` is the id of its connection.
+  static std::string remark_on_connection(const World& world, const Hup& fault);
+  static void hang_up_connection(World& world, const Hup& fault);
 
   // Takes this offset from the wall clock of the host. That does not count as a fault.
   static void correct_clock(World& world, HostId host, Duration error);
