@@ -41,7 +41,9 @@
 #include "phases/unknown_names.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "scenario/traits_of.hpp"
 #include "section_rules.hpp"
+#include "sweep/sweeper.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -92,7 +94,9 @@ class Builder {
       return;
     }
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
-    add_judges(all);
+    const HealthFacts& facts = add_judges(all);
+    if (is_swept(sim_.scenario()))
+      sim_.keep<Sweeper>(sim_, facts, client_errors_->cases().passes());
     if (control) add_control(*control, sim_, processes_, checks_, recovery);
   }
 
@@ -225,8 +229,10 @@ class Builder {
       program.next_start = [retries](int code) { return retries->delay_after(code); };
       retries_.push_back(retries);
     }
-    const bool has_own_host = section.on.empty();
-    if (has_own_host) {
+    if (is_test_suite(section)) program.steering = std::make_shared<posix::Executable::Steering>();
+    processes_.clients.push_back({process, section.must_succeed, section.name, section.on.empty(),
+                                  false, &section, program.steering});
+    if (section.on.empty()) {
       sim_.add_client(claim(client.name), posix::executable(std::move(program)));
     } else {
       sim_.add_client_on(hosts_.at(client.host), claim(client.name),
@@ -241,8 +247,6 @@ class Builder {
     if (programs_.final.run && stop_timeout > recovery_timeout_ / 2)
       sim_.set_stop_timeout(process, recovery_timeout_ / 2);
     checks_.add(process, Checks::Source::client, &section);
-    processes_.clients.push_back(
-        {process, section.must_succeed, section.name, has_own_host, false, &section});
   }
 
   void use_cached_init(const std::string& host, const std::vector<Instance>& nodes) {

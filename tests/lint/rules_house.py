@@ -59,7 +59,7 @@ _SIM_FOLDERS = ("faults", "scenario", "secrets", "run", "check", "trace", "resul
 # The same for programs/posix/src.
 _POSIX_FOLDERS = ("machine", "memory", "image", "coverage", "files", "fs", "time", "sockets", "process", "scheduler", "terminal", "proc", "calls", "debug")
 # The same for programs/src.
-_PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "phases", "antithesis", "crash_test")
+_PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "sweep", "phases", "antithesis", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent
 _DETERMINISTIC = tuple(each.directory + "/" for each in COMPONENTS if "real" not in each.kind)
 # (files, rules, reason why this is safe)

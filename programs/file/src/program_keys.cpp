@@ -209,6 +209,9 @@ constexpr auto of_clients = with_shared_keys(std::array{
                         "its last line is the message",
                         "for `must_succeed`: the JUnit files that it writes", &ResultsValue::read,
                         &ResultsValue::text},
+    key<FlagValue, &Section::reconnects>(
+        "reconnects", "true", "false",
+        "with `results` and `outages`: cases that keep failing after a fault fail the seed"),
     key<LocalhostValue, &Section::localhost>(
         "localhost", R"({ 5432 = "db:5432" })", "",
         "these TCP ports of its loopback lead to nodes, over links that get faults"),

@@ -71,6 +71,10 @@ FoundProblem check_keys(const ProgramSection& section) {
         section, {{"outages", section.outages.has_value()}, {"results", !section.results.empty()}},
         "is for a test; add `must_succeed = true`, or remove this key");
   }
+  if (!found && (!section.outages || section.results.empty())) {
+    found = forbid(section, {{"reconnects", section.reconnects}},
+                   "is for a test suite; add `results` and `outages`, or remove this key");
+  }
   if (!found && section.must_succeed) {
     found =
         forbid(section, {{"may_exit", !section.may_exit}},

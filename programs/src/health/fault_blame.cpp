@@ -58,6 +58,16 @@ bool breaks_connections(const BegunFault& fault) {
          (fault.kind == filter && fault.until == fault.from);
 }
 
+std::optional<TimePoint> first_effect_of(const BegunFault& fault) {
+  using enum FaultKind;
+  constexpr std::array ends_programs{stop, crash, power_loss, upgrade, recreate};
+  if (fault.is_of_all_links || fault.kind == preempt || fault.watched == nullptr)
+    return std::nullopt;
+  if (std::ranges::count(ends_programs, fault.kind) > 0) return fault.from;
+  if (fault.watched->has_acted()) return fault.watched->effects.front().at;
+  return std::nullopt;
+}
+
 bool touches(const BegunFault& fault, HostPair link) {
   const auto names = [&fault](HostId host) { return std::ranges::count(fault.hosts, host) > 0; };
   if (fault.hosts.empty()) return true;

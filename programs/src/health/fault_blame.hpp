@@ -33,4 +33,7 @@ bool breaks_connections(const BegunFault& fault);
 // blame, because the request would have been answered after it.
 const BegunFault* fault_behind(const Wait& wait, std::span<const BegunFault> faults);
 
+// Nothing for a slow network, which all cases have, and for a fault that no program has noticed.
+std::optional<TimePoint> first_effect_of(const BegunFault& fault);
+
 }  // namespace piccolo::programs

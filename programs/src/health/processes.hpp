@@ -3,11 +3,13 @@
 // The processes of a run, by their parts in it.
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
+#include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/programs.hpp"
 
 namespace piccolo::programs {
@@ -30,7 +32,8 @@ struct RunProcesses {
     std::string section = {};
     bool has_own_host = true;
     bool ends_by_itself = false;  // soon after the faults, so it is only stopped if it is late
-    const sim::ProgramSection* keys = nullptr;  // null for test commands
+    const sim::ProgramSection* keys = nullptr;                        // null for test commands
+    std::shared_ptr<posix::Executable::Steering> steering = nullptr;  // of a test suite
   };
 
   std::vector<Node> nodes;

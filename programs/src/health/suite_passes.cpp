@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <utility>
 
@@ -13,26 +12,13 @@
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
-namespace {
-
-// Nothing for a slow network, which all cases have, and for a fault that no program has noticed.
-std::optional<TimePoint> first_effect_of(const BegunFault& fault) {
-  using enum FaultKind;
-  constexpr std::array ends_programs{stop, crash, power_loss, upgrade, recreate};
-  if (fault.is_of_all_links || fault.kind == preempt || fault.watched == nullptr)
-    return std::nullopt;
-  if (std::ranges::count(ends_programs, fault.kind) > 0) return fault.from;
-  if (fault.watched->has_acted()) return fault.watched->effects.front().at;
-  return std::nullopt;
-}
-
-}  // namespace
 
 SuitePasses::SuitePasses(sim::Simulation& simulation, const HealthFacts& facts)
     : simulation_(simulation),
       world_(simulation.world()),
       facts_(facts),
-      measured_(simulation.scenario().measured_pass.get()) {
+      measured_(simulation.scenario().measured_pass.get()),
+      same_order_(simulation.scenario().same_order) {
   for (const RunProcesses::Client& client : facts.processes.clients) {
     if (!client.must_succeed) continue;
     suites_[client.run].client = &client;
@@ -41,14 +27,26 @@ SuitePasses::SuitePasses(sim::Simulation& simulation, const HealthFacts& facts)
   if (suites_.empty()) return;
   world_.add_observer(*this);
   simulation.facts().requests_of_failure = [this] { return requests_of_failure(); };
+  simulation.facts().suite.same_order = measured_ != nullptr && measured_->same_order > 0 ? 1U : 0U;
+  simulation.at_heal([this] { healed_at_ = world_.now(); });
 }
 
 void SuitePasses::program_started(ProcessId process) {
   const auto found = suites_.find(process);
   if (found == suites_.end()) return;
-  found->second.began = world_.now();
-  found->second.traffic.clear();
-  found->second.announced = {};
+  Suite& suite = found->second;
+  suite.began = world_.now();
+  suite.traffic.clear();
+  suite.announced = {};
+  suite.results.is_judged = false;
+  ++suite.starts;
+  if (suite.client->steering != nullptr) {
+    const bool is_repeated = suite.starts <= same_order_;
+    suite.client->steering->random_seed =
+        is_repeated ? std::optional(seed_of_same_order) : std::nullopt;
+  }
+  std::uint32_t& passes = simulation_.facts().suite.passes;
+  if (!simulation_.healed()) passes = std::max(passes, suite.starts);
 }
 
 void SuitePasses::program_exited(ProcessId process, int /*code*/) {
@@ -80,9 +78,9 @@ std::string SuitePasses::key_of(ProcessId client, const std::string& class_name,
 }
 
 // gotestsum writes the failed cases first. A runner that shuffles its cases keeps its own order.
-void SuitePasses::restore_order(ProcessId client, const JunitFile& file,
+bool SuitePasses::restore_order(ProcessId client, const JunitFile& file,
                                 std::vector<JunitFile::Case>& cases) const {
-  if (measured_ == nullptr) return;
+  if (measured_ == nullptr) return true;
   const auto position = [&](const JunitFile::Case& each) {
     const auto found = measured_->cases.find(key_of(client, each.class_name, each.name));
     return found == measured_->cases.end() ? UINT64_MAX : found->second.position;
@@ -91,12 +89,17 @@ void SuitePasses::restore_order(ProcessId client, const JunitFile& file,
   for (const JunitFile::Failure& each : file.failures)
     failed.insert(key_of(client, each.class_name, each.name));
   std::vector<std::uint64_t> of_passed;
+  std::set<std::string> seen;  // several cases can have one name
+  bool has_new_case = false;
   for (const JunitFile::Case& each : cases) {
-    if (position(each) == UINT64_MAX) return;
-    if (!failed.contains(key_of(client, each.class_name, each.name)))
+    has_new_case |= position(each) == UINT64_MAX;
+    const std::string key = key_of(client, each.class_name, each.name);
+    if (position(each) != UINT64_MAX && !failed.contains(key) && seen.insert(key).second)
       of_passed.push_back(position(each));
   }
-  if (std::ranges::is_sorted(of_passed)) cases = stably_sorted(std::move(cases), position);
+  const bool is_in_order = std::ranges::is_sorted(of_passed);
+  if (is_in_order && !has_new_case) cases = stably_sorted(std::move(cases), position);
+  return is_in_order;
 }
 
 // A fault often takes effect at the very end of a case, because it ends that case. The middle of
@@ -132,7 +135,7 @@ bool SuitePasses::has_disturbed(TimeSpan span, const std::vector<TimePoint>& mom
           has_any(suite.traffic, middle, &NetworkUse::at));
 }
 
-// Puts the cases into the order in which they ran, returns their spans, and sets `Suite::error`.
+// Puts the cases into the order in which they ran, returns their spans, and sets `Results::error`.
 std::optional<std::vector<TimeSpan>> SuitePasses::place(Suite& suite, const JunitFile& file,
                                                         std::vector<JunitFile::Case>& cases) const {
   const TimePoint now = world_.now();
@@ -141,30 +144,57 @@ std::optional<std::vector<TimeSpan>> SuitePasses::place(Suite& suite, const Juni
       const std::optional<std::vector<TimeSpan>> own = suite.announced.spans_of({&each, 1}, now);
       return own ? std::pair(own->front().from, own->front().until) : std::pair(now, now);
     });
-    suite.error = Duration(0);
+    suite.results.error = Duration(0);
+    std::vector<JunitFile::Case> copy = cases;
+    suite.results.has_measured_order = restore_order(suite.client->run, file, copy);
     return suite.announced.spans_of(cases, now);
   }
-  restore_order(suite.client->run, file, cases);
+  suite.results.has_measured_order = restore_order(suite.client->run, file, cases);
   const TimeSpan pass{suite.began, now};
   const TimeSpan in_use =
       suite.traffic.empty() ? pass : TimeSpan{suite.traffic.front().at, suite.traffic.back().at};
   auto spans = place_cases(cases, pass, in_use);
   const auto has_time = [](const JunitFile::Case& each) { return each.time.count() > 0; };
-  suite.error.reset();
   if (spans && std::ranges::any_of(cases, has_time))
-    suite.error = error_of_places(cases, pass, in_use);
+    suite.results.error = error_of_places(cases, pass, in_use);
   return spans;
 }
 
-void SuitePasses::add_cases(const RunProcesses::Client& client, const JunitFile& file,
+// It has run less than half of its cases or, if those are not known, of its requests.
+bool SuitePasses::is_cut_short(const Suite& suite) const {
+  const std::string prefix = world_.process_name(suite.client->run) + '\n';
+  const auto cases = std::ranges::count_if(
+      measured_->cases, [&prefix](const auto& each) { return each.first.starts_with(prefix); });
+  if (cases > 0) return 2 * std::ssize(suite.results.cases) < cases;
+  std::uint64_t requests = 0;
+  for (const detail::SuitePass::Link& each : measured_->links) requests += each.requests;
+  const std::vector<detail::ServedRequest>& all = simulation_.facts().requests;
+  const auto first = std::ranges::lower_bound(all, suite.began, {}, &detail::ServedRequest::at);
+  return 2 * static_cast<std::uint64_t>(all.end() - first) < requests;
+}
+
+void SuitePasses::add_results(const RunProcesses::Client& client, const JunitFile* file,
+                              std::span<const FailedCase> outages,
+                              std::span<const FailedCase> wrong) {
+  Suite& suite = suites_.at(client.run);
+  suite.results = {.is_judged = true};
+  if (file != nullptr) add_cases(suite, *file, outages, wrong);
+  const std::uint32_t wanted = simulation_.facts().whole_passes;
+  if (wanted == 0 || (is_test_suite(*client.keys) && is_cut_short(suite))) return;
+  ++suite.whole_passes;
+  const auto is_done = [wanted](const auto& each) { return each.second.whole_passes >= wanted; };
+  if (std::ranges::all_of(suites_, is_done)) simulation_.facts().end_fault_phase();
+}
+
+void SuitePasses::add_cases(Suite& suite, const JunitFile& file,
                             std::span<const FailedCase> outages,
                             std::span<const FailedCase> wrong) {
-  Suite& suite = suites_.at(client.run);
+  const RunProcesses::Client& client = *suite.client;
   std::vector<JunitFile::Case> cases = innermost_cases(file);
   const auto spans = place(suite, file, cases);
   const Excuses::Faults faults = facts_.excuses.so_far(world_.process_host(client.run));
   const std::vector<TimePoint> moments = disturbed_moments(suite, faults);
-  if (!suite.error && !moments.empty()) {
+  if (!suite.results.error && !moments.empty()) {
     simulation_.facts().warn(
         {.text = fmt::format("the cases of {} run in parallel or have no times, so only those that "
                              "failed count as having met a fault",
@@ -177,24 +207,52 @@ void SuitePasses::add_cases(const RunProcesses::Client& client, const JunitFile&
     for (const FailedCase& each : outages)
       disturbed.insert(key_of(client.run, each.class_name, each.name));
   }
-  suite.cases.clear();
+  std::uint64_t during_faults = 0;
   std::vector<sim::RunTotals::Case> counts;
   for (std::size_t at = 0; at < cases.size(); ++at) {
-    PlacedCase& placed =
-        suite.cases.emplace_back(key_of(client.run, cases[at].class_name, cases[at].name));
+    PlacedCase& placed = suite.results.cases.emplace_back(
+        PlacedCase{key_of(client.run, cases[at].class_name, cases[at].name), cases[at].class_name,
+                   cases[at].name});
     bool has_met_fault = disturbed.contains(placed.key);
     if (spans) {
       placed.span = (*spans)[at];
       has_met_fault |= has_disturbed(*placed.span, moments, suite);
     }
+    const bool is_early = placed.span && healed_at_ && placed.span->from < *healed_at_;
+    during_faults +=
+        healed_at_ && suite.began < *healed_at_ && (is_early || has_met_fault) ? 1U : 0U;
     counts.push_back(
         {client.section, cases[at].class_name, cases[at].name, 1, has_met_fault ? 1U : 0U});
   }
   sim::add_cases(simulation_.facts().cases, counts);
-  if (suite.error && simulation_.is_logging()) mark_cases(client, cases, outages, wrong);
+  if (suite.results.error && simulation_.is_logging()) mark_cases(client, cases, outages, wrong);
+  if (!client.keys->outages) return;
+  const std::uint64_t count = file.cases.size();
+  simulation_.evaluated("cases of " + client.section, count, healed_at_ ? during_faults : count);
+  if (suite.results.error) watch_outages(suite, cases, outages, moments);
 }
 
-// For the report page. `cases` are those of `Suite::cases`.
+// `cases` are those of `Results::cases`, which have spans.
+void SuitePasses::watch_outages(const Suite& suite, std::span<const JunitFile::Case> cases,
+                                std::span<const FailedCase> outages,
+                                const std::vector<TimePoint>& moments) {
+  std::map<std::string, const FailedCase*> failures;
+  for (const FailedCase& each : outages)
+    failures.try_emplace(key_of(suite.client->run, each.class_name, each.name), &each);
+  std::vector<OutageWatch::Case> watched;
+  for (std::size_t at = 0; at < cases.size(); ++at) {
+    const PlacedCase& placed = suite.results.cases[at];
+    const TimeSpan span = placed.span.value_or(TimeSpan());
+    const auto failure = failures.find(placed.key);
+    watched.push_back({placed.key, span, cases[at].time,
+                       failure == failures.end() ? nullptr : failure->second,
+                       has_disturbed(span, moments, suite)});
+  }
+  const bool is_waiting = !suite.traffic.empty() && suite.traffic.back().is_sent;
+  outages_.pass_ended({*suite.client, suite.starts, suite.began, watched, moments, is_waiting});
+}
+
+// For the report page. `cases` are those of `Results::cases`.
 void SuitePasses::mark_cases(const RunProcesses::Client& client,
                              std::span<const JunitFile::Case> cases,
                              std::span<const FailedCase> outages,
@@ -205,7 +263,7 @@ void SuitePasses::mark_cases(const RunProcesses::Client& client,
     failures[key_of(client.run, each.class_name, each.name)] = {Mark::Outcome::excused, &each};
   for (const FailedCase& each : wrong)
     failures[key_of(client.run, each.class_name, each.name)] = {Mark::Outcome::failed, &each};
-  const std::vector<PlacedCase>& placed = suites_.at(client.run).cases;
+  const std::vector<PlacedCase>& placed = suites_.at(client.run).results.cases;
   for (std::size_t at = 0; at < cases.size(); ++at) {
     const TimeSpan span = placed[at].span.value_or(TimeSpan());
     Mark& mark = simulation_.facts().marks.cases.emplace_back(
@@ -222,10 +280,10 @@ SuitePasses::Place SuitePasses::note_failure(const RunProcesses::Client& client,
   const Suite& suite = suites_.at(client.run);
   Place place{{suite.began, world_.now()}, std::nullopt};
   const auto found = std::ranges::find(
-      suite.cases, key_of(client.run, failed.class_name, failed.name), &PlacedCase::key);
-  if (found == suite.cases.end()) return place;
+      suite.results.cases, key_of(client.run, failed.class_name, failed.name), &PlacedCase::key);
+  if (found == suite.results.cases.end()) return place;
   failed_ = *found;
-  if (suite.error) place = {place.pass, found->span, *suite.error};
+  if (suite.results.error) place = {place.pass, found->span, *suite.results.error};
   return place;
 }
 
@@ -281,7 +339,7 @@ std::optional<detail::SuitePass> SuitePasses::measure() const {
   for (const auto& [process, suite] : suites_) {
     std::vector<std::uint64_t> counts(world_.host_count());
     auto next = first;
-    for (const PlacedCase& each : suite.cases) {
+    for (const PlacedCase& each : suite.results.cases) {
       for (; each.span && next != requests.end() && next->at < each.span->from; ++next)
         ++counts[next->server];
       pass.cases.try_emplace(each.key, pass.cases.size(),

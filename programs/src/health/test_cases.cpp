@@ -80,12 +80,7 @@ bool TestCases::take_results(ProcessId process,
 
 std::vector<FailedCase> TestCases::read_cases(const RunProcesses::Client& client,
                                               const PassResults& results, int code) {
-  if (results.has_valid_file) {
-    const std::uint64_t count = results.cases.cases.size();
-    cases_[client.section] += count;
-    if (client.keys->outages)
-      simulation_.evaluated("cases of " + client.section, count, simulation_.healed() ? 0 : count);
-  }
+  cases_[client.section] += results.cases.cases.size();
   std::vector<FailedCase> failed = failed_cases(results.cases);
   if (failed.empty() && code != 0 && !results.broken)
     failed.push_back({{}, without_colours(facts_.states.of(client.run).last_line)});
@@ -170,7 +165,7 @@ bool TestCases::judge_cases(const RunProcesses::Client& client, const PassResult
                                    client.section);
     });
   }
-  if (results.has_valid_file) passes_.add_cases(client, results.cases, excused, wrong);
+  passes_.add_results(client, results.has_valid_file ? &results.cases : nullptr, excused, wrong);
   const bool has_wrong = !wrong.empty();
   std::erase_if(wrong, [&](const FailedCase& each) { return is_known(client, each); });
   if (!wrong.empty() && !simulation_.world().failure()) fail(client, wrong);

@@ -1,39 +1,29 @@
 #include "first_attempts.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
+#include <utility>
 
 #include "health/health_facts.hpp"
 #include "health/suite_passes.hpp"
+#include "sweep/pass_text.hpp"
+#include "sweep/sweep_survey.hpp"
 #include "workers/runner.hpp"
 
 namespace piccolo::programs {
 namespace {
 
 constexpr Duration longest_measured_test = std::chrono::minutes(15);
+constexpr int surveyed_passes_max = 3;
 constexpr const char* pass_observation = "the pass of the suites";
 
-// The run is in a worker process, which can return a text.
-std::string text_of_pass(const detail::SuitePass& pass) {
-  nlohmann::ordered_json json{{"ns", pass.time.count()}, {"links", {}}, {"cases", {}}};
-  for (const detail::SuitePass::Link& each : pass.links)
-    json["links"].push_back({each.caller, each.server, each.requests});
-  for (const auto& [key, each] : pass.cases)
-    json["cases"].push_back({key, each.position, each.requests_before});
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
-}
-
 // Null if no request has left its host, because faults then have no link to hit.
-std::shared_ptr<const detail::SuitePass> pass_in(const std::string& text) {
-  const auto json = nlohmann::ordered_json::parse(text);
-  auto pass = std::make_shared<detail::SuitePass>();
-  pass->time = Duration(json.at("ns").get<std::int64_t>());
-  for (const auto& each : json.at("links"))
-    pass->links.push_back(
-        {each.at(0).get<HostId>(), each.at(1).get<HostId>(), each.at(2).get<std::uint64_t>()});
-  for (const auto& each : json.at("cases")) {
-    pass->cases[each.at(0).get<std::string>()] = {each.at(1).get<std::uint64_t>(),
-                                                  each.at(2).get<std::vector<std::uint64_t>>()};
+std::shared_ptr<const detail::SuitePass> scheduled_pass(const std::string& text,
+                                                        std::uint32_t given_passes) {
+  auto pass = std::make_shared<detail::SuitePass>(pass_in(text));
+  pass->has_given_passes = given_passes > 0;
+  for (detail::SuiteSweep& each : pass->sweeps) {
+    if (given_passes > 0) each.passes_max = std::min(each.passes_max, given_passes);
+    each.make_schedule();
   }
   const auto is_local = [](const detail::SuitePass::Link& each) {
     return each.caller == each.server;
@@ -51,15 +41,21 @@ FirstAttempts::FirstAttempts(sim::Simulation& simulation, const HealthFacts& fac
   for (const RunProcesses::Client& client : clients) {
     if (client.must_succeed) awaited_.insert(client.run);
   }
-  simulation.observe(pass_observation, [&passes] {
-    const std::optional<detail::SuitePass> pass = passes.measure();
+  // This is how `measure_tests` asks for the measured pass.
+  const SweepSurvey* const survey = simulation.scenario().same_order == 0
+                                        ? nullptr
+                                        : &simulation.keep<SweepSurvey>(simulation, facts, passes);
+  simulation.observe(pass_observation, [survey] {
+    const auto pass = survey != nullptr ? survey->result() : std::nullopt;
     return pass ? text_of_pass(*pass) : "";
   });
   // A suite that takes longer needs a `recovery_timeout` of its own anyway.
   const Duration limit =
       std::max(longest_measured_test, simulation.scenario().recovery_timeout.value_or(Duration(0)));
-  simulation.eventually("each test finishes", limit, [this, &clients] {
-    return awaited_.empty() && std::ranges::none_of(clients, [this](const auto& each) {
+  const int passes_max = survey != nullptr ? surveyed_passes_max : 1;
+  simulation.eventually("each test finishes", passes_max * limit, [this, &clients, survey] {
+    return awaited_.empty() && (survey == nullptr || survey->is_done()) &&
+           std::ranges::none_of(clients, [this](const auto& each) {
              return each.ends_by_itself && world_.running(each.run);
            });
   });
@@ -88,23 +84,25 @@ MeasuredTests measure_tests(
   const bool is_paced = may_be_paced(scenario);
   if (is_paced && !scenario.link) scenario.link = LatencyModel{.base = detail::paced_latency};
   scenario.duration = std::chrono::milliseconds(1);
-  scenario.passes = 0;
+  const std::uint32_t given_passes = std::exchange(scenario.passes, 0);
   if (scenario.recovery_timeout <= longest_measured_test) scenario.recovery_timeout.reset();
   scenario.repro.reset();
   scenario.branches.clear();
   MeasuredTests measured;
   for (std::size_t variant = 0; variant < variants; ++variant) {
     world.build = [&build, variant](sim::Simulation& simulation) { build(simulation, variant); };
+    const bool is_surveyed = is_paced && variant == 0;
+    scenario.same_order = is_surveyed ? 1 : 0;
     const sim::RunResult run =
         sim::Runner({world, scenario},
-                    {.patience = limit.patience, .ends_slow_runs = limit.ends_slow_runs})
+                    {.patience = limit.patience * (is_surveyed ? surveyed_passes_max : 1),
+                     .ends_slow_runs = limit.ends_slow_runs})
             .run({.seed = 1, .is_without_faults = true, .until = sim::RunEnd::recovery})
             .result;
     for (const sim::RunTotals::Attempts& each : run.totals.attempts)
       measured.longest = std::max(measured.longest, each.longest);
     for (const sim::RunTotals::Observation& each : run.totals.observations) {
-      if (is_paced && variant == 0 && each.name == pass_observation)
-        measured.pass = pass_in(each.value);
+      if (each.name == pass_observation) measured.pass = scheduled_pass(each.value, given_passes);
     }
     if (!measured.failure) measured.failure = run.violation;
   }

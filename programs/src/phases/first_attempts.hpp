@@ -1,7 +1,7 @@
 #pragma once
 
-// A run without faults, in which each test runs once. It tells how long the recovery must wait, and
-// which requests paced seeds can place their faults at.
+// A run without faults, in which each test runs at least once. It tells how long the recovery must
+// wait, and which requests paced seeds and the sweep can place their faults at.
 
 #include <functional>
 #include <memory>

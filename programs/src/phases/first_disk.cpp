@@ -26,7 +26,8 @@ void add_to_key(const posix::Executable& program, Packer& key) {
                restarts_after, busy_max, directory, line_buffered, may_daemonize,
                lets_children_crash, ends_daemons, may_abort, next_start, request_ended, limits,
                container, user, role, stop_signal, writes_output, process_ended, goes_on,
-               waited_in_vain, result_file, result_files, forwarded_port, wrote_output] = program;
+               waited_in_vain, result_file, result_files, forwarded_port, wrote_output, steering] =
+      program;
   const auto& [memory, disk_size, processes] = limits;
   key(path, arguments, called_as, environment, lock_delay_max, restarts_after, busy_max, directory,
       line_buffered, may_daemonize, lets_children_crash, ends_daemons, may_abort, memory, disk_size,

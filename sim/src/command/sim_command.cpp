@@ -26,8 +26,11 @@
 #include "results/lost_output.hpp"
 #include "results/verdict.hpp"
 #include "results/whole_file.hpp"
+#include "run/world_extension.hpp"
+#include "scenario/traits_of.hpp"
 #include "search/cause_search.hpp"
 #include "search/run_seeds.hpp"
+#include "search/sweep_seeds.hpp"
 #include "workers/runner.hpp"
 
 namespace piccolo::sim {
@@ -52,6 +55,8 @@ struct SimFlags : SingleRunFlags {
   std::optional<std::string> out;
   std::string shrink_budget = "60s";
   bool is_in_test = false;
+  bool finishes_sweep = false;
+  bool has_seeds = false;  // the command line has `--seeds`
 };
 
 SeedRange seeds_of(const SimFlags& flags) {
@@ -75,6 +80,9 @@ CampaignOptions campaign_of(const SimFlags& flags) {
                                          chosen.shard.count, chosen.origin);
     static_cast<void>(std::fputs(line.c_str(), stderr));
   }
+  constexpr std::uint64_t seeds_of_any_sweep = 1'000'000'000'000;
+  if (flags.finishes_sweep && !flags.has_seeds && options.shard.count == 1)
+    options.seeds.last += std::min(seeds_of_any_sweep, UINT64_MAX - options.seeds.last);
   options.jobs = parse_jobs(flags.jobs);
   options.failures_max = failures_max_of(flags, options.shard);
   if (flags.time_budget) options.time_budget = parse_budget("--time-budget", *flags.time_budget);
@@ -220,8 +228,28 @@ CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
     };
   }
   head.warnings = chosen.warnings + note_on_single_seed(flags);
+  head.finishes_sweep = flags.finishes_sweep;
+  head.has_last_seed = !flags.finishes_sweep || flags.has_seeds || options.shard.count > 1;
   head.stands_alone = !flags.shard && !flags.jsonl;
   return head;
+}
+
+// A shard cannot know what the others have hit, so it runs all its seeds. Without anything to
+// sweep, one seed is enough to show an error of the test.
+CampaignExtras extras_of(const SimFlags& flags, const Scenario& scenario,
+                         const CampaignHead& head) {
+  // With --out, shrinking repeats each failure, and follows its value.
+  CampaignExtras extras{flags.out ? 0 : checks_in_full, !flags.check};
+  if (!flags.finishes_sweep || head.shard.count > 1) return extras;
+  if (!is_swept(scenario)) {
+    extras.next_seeds = [first = head.seeds.first, is_done = false](const RunTotals&) mutable {
+      return std::vector<std::uint64_t>(std::exchange(is_done, true) ? 0 : 1, first);
+    };
+    return extras;
+  }
+  const auto seeds = std::make_shared<SweepSeeds>(scenario.measured_pass->sweeps, head.seeds);
+  extras.next_seeds = [seeds](const RunTotals& so_far) { return seeds->next_wave(so_far); };
+  return extras;
 }
 
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
@@ -257,8 +285,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       if (log) log->failed(run);
       if (run.is_wrong_setup) wrong_setup = run;
     };
-    // With --out, shrinking repeats each failure, and follows its value.
-    const CampaignExtras extras{out ? 0 : checks_in_full, !flags.check};
+    const CampaignExtras extras = extras_of(flags, chosen.scenario, report.head);
     CampaignResult& result = report.result =
         run_seeds(*chosen.world, chosen.scenario, options, extras);
     commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
@@ -326,6 +353,13 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
       .add_flag("--keep-going", flags.keep_going,
                 "Run all seeds, however many fail; the default for shards")
       ->excludes(most);
+  if (std::ranges::any_of(worlds,
+                          [](const auto& each) { return policy_of(each).runs_programs(); })) {
+    command.add_flag("--finish-sweep", flags.finishes_sweep,
+                     "Run only the seeds that lose each request of a test suite once, and each "
+                     "reply. Exit with 6 if that cannot be done; only --seeds or --time-budget "
+                     "limits the campaign");
+  }
   add("--seed-timeout", flags.patience,
       "Limit for one run, in CPU time plus time blocked in real system calls, or `none`. A run "
       "that exceeds it is reported as unfinished, or as hung if it makes no progress",
@@ -376,6 +410,9 @@ void add_command_with(SimFlags defaults, args::Command& app, int& exit_code,
   add_output_flags(*command, *flags);
   if (flags->is_in_test) command->set_help_flag();
   command->callback([flags, command, &program, called, &exit_code] {
+    flags->has_seeds = command->count("--seeds") > 0;
+    if (flags->finishes_sweep && command->count("--seed") > 0)
+      throw UsageError("--finish-sweep needs many seeds; remove --seed");
     if (!flags->out) flags->out = out_of_environment();
     exit_code = (command->count("--seed") == 0 ? run_many : run_one)(called, *flags, program);
   });

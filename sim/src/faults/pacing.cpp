@@ -11,6 +11,7 @@
 #include "faults/rules.hpp"
 #include "faults/stable_sort.hpp"
 #include "faults/steps.hpp"
+#include "faults/suite_seeds.hpp"
 #include "faults/themes.hpp"
 #include "faults/tuning.hpp"
 
@@ -177,7 +178,8 @@ class ServerFaults {
 // Most seeds have about one fault in each case. A runner that gives up at its first error would
 // then never get far, so the others have few. Without `results`, the number of cases is a guess.
 std::uint64_t draw_faults_per_pass(std::uint64_t seed, const SuitePass& pass) {
-  if (seed / 2 % paced.sparse_one_in == paced.sparse_one_in - 1) return paced.sparse_faults;
+  if (SuiteSeed::of(seed).number % paced.sparse_one_in == paced.sparse_one_in - 1)
+    return paced.sparse_faults;
   if (!pass.cases.empty()) return std::min<std::uint64_t>(pass.cases.size(), paced.faults_max);
   std::uint64_t requests = 0;
   for (const SuitePass::Link& each : pass.links) requests += each.requests;
@@ -196,6 +198,13 @@ bool Pacing::is_possible(const FaultSet& kinds, const FaultProfile& profile,
           (can_be_paced(FaultKind::stop, kinds, profile) && traits.has_restartable_node));
 }
 
+bool Pacing::can_sweep(const FaultSet& kinds, const FaultProfile& profile,
+                       const SystemTraits& traits) {
+  return is_possible(kinds, profile, traits) && can_be_paced(FaultKind::hup, kinds, profile) &&
+         profile.count_max != 0U && profile.of(FaultKind::hup).count_max != 0U &&
+         !traits.pass->sweeps.empty();
+}
+
 LinkOptions Pacing::link() noexcept {
   return LatencyModel{LatencyModel::Shape::uniform, detail::paced_latency - paced.jitter / 2,
                       paced.jitter};
@@ -209,9 +218,19 @@ Pacing::Pacing(std::uint64_t seed, const SystemTraits& traits) noexcept
                    paced.faults_max / faults_per_pass_),
           1, paced.passes_max))) {}
 
-Duration Pacing::longest_phase() const noexcept {
-  const auto waits = static_cast<std::int64_t>(faults_per_pass_) * paced.time_per_fault;
-  const Duration phase = passes_ * (paced.slowdown_max * pass_->time + waits);
+std::uint32_t Pacing::passes_max() const noexcept {
+  return std::max(passes_, pass_->affordable_passes);
+}
+
+Duration Pacing::longest_phase(const SuitePass& pass, std::uint32_t passes) noexcept {
+  std::uint64_t faults = pass.cases.size();
+  if (faults == 0) {
+    for (const SuitePass::Link& each : pass.links) faults += each.requests;
+  }
+  const auto waits =
+      static_cast<std::int64_t>(std::clamp(faults, paced.sparse_faults, paced.faults_max)) *
+      paced.time_per_fault;
+  const Duration phase = passes * (paced.slowdown_max * pass.time + waits);
   return std::chrono::ceil<std::chrono::minutes>(std::min(phase, paced.phase_max)) +
          paced.phase_margin;
 }

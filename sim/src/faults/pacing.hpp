@@ -18,15 +18,20 @@ class Pacing {
   // Whether the system has a measured suite, and the user allows faults that can be paced.
   static bool is_possible(const FaultSet& kinds, const FaultProfile& profile,
                           const SystemTraits& traits);
-  static bool is_paced_seed(std::uint64_t seed) noexcept { return seed % 2 == 1; }
+  // The same for the sweep.
+  static bool can_sweep(const FaultSet& kinds, const FaultProfile& profile,
+                        const SystemTraits& traits);
   static LinkOptions link() noexcept;
 
   // The traits must have a `pass`, which must outlive this.
   Pacing(std::uint64_t seed, const SystemTraits& traits) noexcept;
 
-  // The fault phase ends after this many passes, and at the latest after that time.
+  // The fault phase ends after this many passes that have run most of their cases, or after
+  // `passes_max` of any kind.
   std::uint32_t passes() const noexcept { return passes_; }
-  Duration longest_phase() const noexcept;
+  std::uint32_t passes_max() const noexcept;
+  // A limit for the fault phase of a paced seed or a sweep, which its passes should end first.
+  static Duration longest_phase(const detail::SuitePass& pass, std::uint32_t passes) noexcept;
   // They all wait for their requests from `scene.earliest` on.
   FaultPlan faults(const FaultScene& scene, const FaultSet& kinds, const FaultProfile& profile,
                    Draws draws) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "faults/rules.hpp"
+#include "faults/suite_seeds.hpp"
 #include "faults/tuning.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 
@@ -35,7 +36,7 @@ bool comes_at_random_times(FaultKind kind, const SeedChoices& choices, const Kin
   const Theme& theme = *choices.theme;
   if (!choices.enabled.has(kind) || is_always_enabled(kind)) return false;
   if (kind == FaultKind::torn_write && choices.tears_pages) return false;
-  if (choices.pacing) return profile.rate.has_value();
+  if (theme.follows_suite()) return profile.rate.has_value();
   if (choices.enabled.names(kind) || profile != KindProfile()) return true;
   if (stands_for_moves(kind, choices.enabled)) {
     return !theme.needs.empty() && theme.phase == Theme::Phase::usual &&
@@ -119,10 +120,9 @@ SeedChoices::SeedChoices(std::uint64_t seed, const FaultSet& kinds, const FaultP
     tears_pages =
         enabled.has(FaultKind::torn_write) && profile.of(FaultKind::torn_write) == KindProfile();
   }
-  if (theme->phase == Theme::Phase::of_passes) {
-    pacing.emplace(seed, traits);
-    link = Pacing::link();
-  }
+  if (theme->phase == Theme::Phase::of_passes) pacing.emplace(seed, traits);
+  if (theme->phase == Theme::Phase::of_sweep) sweep = SuiteSeed::of(seed).number;
+  if (theme->follows_suite()) link = Pacing::link();
   random_kinds = draw_random_kinds(*this, profile);
 }
 

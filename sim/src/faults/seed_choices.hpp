@@ -44,7 +44,8 @@ struct SeedChoices {
   bool heals_subset;         // see run/core_liveness.hpp
   bool spares_callers;       // see victims.hpp
   LongOutage outage;
-  std::optional<Pacing> pacing;  // if that is its theme
+  std::optional<Pacing> pacing;        // if that is its theme
+  std::optional<std::uint64_t> sweep;  // likewise: `SuiteSeed::number`
 
   // The random numbers of single faults, which depend on the world.
   Random random;

@@ -1,12 +1,14 @@
 #pragma once
 
-// What a test suite does in one pass without faults. Paced seeds spread their faults over it.
+// What a test suite does in one pass without faults. Paced seeds and the sweep place their faults
+// by it.
 
 #include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "faults/suite_sweep.hpp"
 #include "piccolo/core/time.hpp"
 #include "piccolo/net_sim/observer.hpp"
 
@@ -33,6 +35,11 @@ struct SuitePass {
   Duration time{0};
   std::vector<Link> links;
   std::map<std::string, Case> cases;  // by a key that only the world knows; empty without `results`
+  std::uint32_t affordable_passes = 1;  // in one seed
+  std::uint32_t same_order =
+      0;  // so many passes may get the random bytes of this one, and need them
+  bool has_given_passes = false;        // the user has set `passes`
+  std::vector<SuiteSweep> sweeps = {};  // one for each suite that makes requests
 };
 
 // The latency of all links while a pass is measured, and on average during paced faults. It gives

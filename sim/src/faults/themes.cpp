@@ -13,6 +13,7 @@
 #include "faults/rules.hpp"
 #include "faults/seed_choices.hpp"
 #include "faults/subjects.hpp"
+#include "faults/suite_seeds.hpp"
 #include "faults/tuning.hpp"
 #include "faults/victims.hpp"
 #include "piccolo/core/random.hpp"
@@ -82,6 +83,8 @@ constexpr Theme swarm{.name = "swarm",
                       .varies_strength = true};
 constexpr Theme paced{
     .name = "paced", .needs = streams, .phase = Theme::Phase::of_passes, .adapts = false};
+constexpr Theme sweep{
+    .name = "sweep", .needs = streams, .phase = Theme::Phase::of_sweep, .adapts = false};
 constexpr Theme steady_swarm = [](Theme theme) {
   theme.adapts = steady.adapts;
   return theme;
@@ -176,8 +179,11 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
     return uses_all ? table::everything : table::some_kinds;
   }
   if (Pacing::is_possible(kinds, profile, traits)) {
-    if (Pacing::is_paced_seed(seed)) return table::paced;
-    seed /= 2;  // so that the other themes come in their usual order
+    const auto [kind, number] = SuiteSeed::of(seed);
+    if (kind == SuiteSeed::Kind::sweep && Pacing::can_sweep(kinds, profile, traits))
+      return table::sweep;
+    if (kind != SuiteSeed::Kind::other) return table::paced;
+    seed = number + 1;  // so that the other themes come in their usual order
   }
   if (const Theme* const trial = theme_of_first_round(seed, kinds, traits)) return *trial;
   // Without side themes, a single node needs the many kills of `failovers`.

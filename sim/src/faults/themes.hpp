@@ -18,8 +18,11 @@ namespace piccolo {
 struct Theme {
   enum class Target : std::uint8_t { anything, network, peers, untrusted_node };
   // A brief one has only the kind in `needs`.
-  enum class Phase : std::uint8_t { usual, brief, of_long_outage, of_passes };
+  enum class Phase : std::uint8_t { usual, brief, of_long_outage, of_passes, of_sweep };
 
+  bool follows_suite() const noexcept {
+    return phase == Phase::of_passes || phase == Phase::of_sweep;
+  }
   bool can_affect(const SystemTraits& traits) const noexcept {
     if (target == Target::peers) return traits.has_network && traits.has_several_nodes;
     if (target == Target::network) return traits.has_network;

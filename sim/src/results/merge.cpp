@@ -288,6 +288,7 @@ Report merge_logs(std::span<const std::string> paths) {
     if (result.end == CampaignEnd::all_seeds || part.end == CampaignEnd::wrong_setup)
       result.end = part.end;
     report.head.strict = report.head.strict || log.head().strict;
+    report.head.finishes_sweep |= log.head().finishes_sweep;
     report.head.has_optional_faults &= log.head().has_optional_faults;
     report.head.has_default_faults &= log.head().has_default_faults;
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "piccolo/config/printable.hpp"
+#include "results/sweep_summary.hpp"
 #include "run/error_lines.hpp"
 
 namespace piccolo::sim {
@@ -95,7 +96,7 @@ std::string tell_coverage(const CampaignHead& head, const RunTotals& totals) {
     text += tell_coverage_of({first, end}, head.verbose);
     first = end;
   }
-  return text;
+  return text + tell_sweeps(head, totals);
 }
 
 std::string tell_excused(const CampaignHead& head, const RunTotals& totals) {

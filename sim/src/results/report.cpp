@@ -393,6 +393,7 @@ std::string next_command(const Report& report) {
     return (can_shrink(*run.violation) ? shrink_command : replay_command)(head, run.seed);
   }
   if (result.unfinished.seeds > 0) return replay_command(head, result.unfinished.first_seed);
+  if (head.finishes_sweep) return {};
   const int exit_code = exit_code_of(report);
   if (exit_code == exit_not_tested) return replay_command(head, head.shard.seed_at(head.seeds, 0));
   if (exit_code != exit_passed || head.shard.count > 1) return {};

@@ -9,6 +9,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "results/stored_flags.hpp"
+#include "results/sweep_summary.hpp"
 #include "results/warnings_json.hpp"
 #include "run/failure.hpp"
 #include "trace/json_text.hpp"
@@ -106,6 +107,7 @@ Json json_of_head(const CampaignHead& head) {
             {"shards", head.shard.count},
             {"strict", head.strict}};
   if (head.has_optional_faults) json["optional_faults"] = true;
+  if (head.finishes_sweep) json["finish_sweep"] = true;
   if (head.has_default_faults) json["default_faults"] = true;
   if (!head.ruled_out.empty()) json["ruled_out_by_trusted"] = head.ruled_out.to_string();
   if (head.control_option != CampaignHead().control_option)
@@ -293,6 +295,7 @@ CampaignHead head_in(const Json& json) {
   head.has_optional_faults = json.value("optional_faults", false);
   head.has_default_faults = json.value("default_faults", false);
   head.ruled_out = fault_set_in(json.value("ruled_out_by_trusted", Json("none")));
+  head.finishes_sweep = json.value("finish_sweep", false);
   head.control_option = one_line(json.value("control_option", head.control_option));
   json.at("first_seed").get_to(head.seeds.first);
   json.at("last_seed").get_to(head.seeds.last);
@@ -329,6 +332,7 @@ Json json_of_totals(const RunTotals& totals) {
             {"attempts", json_of_attempts(totals.attempts)},
             {"known", json_of_known(totals)},
             {"fingerprint", hex(totals.fingerprint)}};
+  if (!totals.sweeps.empty()) json["sweeps"] = json_of_sweeps(totals.sweeps);
   if (totals.runs_with_connection + totals.runs_without_connection > 0) {
     json["connections"] = {{"seeds_with", totals.runs_with_connection},
                            {"seeds_without", totals.runs_without_connection}};
@@ -359,6 +363,7 @@ RunTotals totals_in(const Json& json) {
   totals.excused = error_lines_in(json.value("excused", Json::array()));
   totals.exits = error_lines_in(json.value("exits", Json::array()));
   totals.cases = cases_in(json.value("cases", Json::array()));
+  totals.sweeps = sweeps_in(json.value("sweeps", Json::array()));
   for (const Json& name : json.value("families", Json::array())) {
     if (const auto family = parse_family(name.get<std::string>()))
       totals.families |= family_bit(*family);

@@ -12,6 +12,7 @@
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/sweep_summary.hpp"
 #include "run/client_connections.hpp"
 #include "run/failure.hpp"
 #include "run/known_failures.hpp"
@@ -343,6 +344,7 @@ std::vector<Shortfall> shortfalls(const Report& report) {
   add_families_without_effect(report, found);
   add_unmet_requirements(report, found);
   add_wrong_answers(report, found);
+  add_sweep_shortfalls(report, found);
   for (const std::string& name : never_seen(totals)) {
     if (report.result.planned == 0 && !report.head.strict) continue;
     found.push_back(

@@ -38,4 +38,33 @@ void add_cases(std::vector<RunTotals::Case>& to, const std::vector<RunTotals::Ca
   to = std::move(all);
 }
 
+void add_sweeps(std::vector<RunTotals::Sweep>& to, const std::vector<RunTotals::Sweep>& from) {
+  using Sweep = RunTotals::Sweep;
+  const auto size_of = [](const Sweep::Part& part) { return part.hits.size(); };
+  for (const Sweep& added : from) {
+    const auto sum = std::ranges::find(to, added.client, &Sweep::client);
+    if (sum == to.end()) {
+      to.push_back(added);
+      continue;
+    }
+    if (!std::ranges::equal(sum->parts, added.parts, {}, size_of, size_of)) continue;
+    for (std::size_t part = 0; part < added.parts.size(); ++part) {
+      std::string& hits = sum->parts[part].hits;
+      std::ranges::transform(hits, added.parts[part].hits, hits.begin(),
+                             [](char one, char other) { return static_cast<char>(one | other); });
+    }
+    sum->seeds += added.seeds;
+    sum->aimed += added.aimed;
+    sum->achieved += added.achieved;
+  }
+}
+
+bool is_complete(const RunTotals::Sweep::Part& part) noexcept {
+  return part.hits.find_first_not_of(all_hits) == std::string::npos;
+}
+
+bool is_complete(const RunTotals::Sweep& sweep) noexcept {
+  return std::ranges::all_of(sweep.parts, [](const auto& each) { return is_complete(each); });
+}
+
 }  // namespace piccolo::sim

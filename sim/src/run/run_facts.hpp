@@ -12,7 +12,9 @@
 
 #include "faults/suite_pass.hpp"
 #include "piccolo/net_sim/detail/fault_effects.hpp"
+#include "piccolo/sim/fault.hpp"
 #include "piccolo/sim/run_result.hpp"
+#include "run/lasting_outage.hpp"
 
 namespace piccolo::detail {
 
@@ -84,6 +86,17 @@ struct RunFacts {
   std::function<bool(std::string_view invariant, const std::string& detail)> is_known;
   // For `Scenario::passes`: ends the fault phase after the current event.
   std::function<void()> end_fault_phase;
+  // If not 0, the fault phase of this paced seed ends after so many passes that were not cut short.
+  std::uint32_t whole_passes = 0;
+  std::optional<std::uint64_t> sweep;  // as in `SeedChoices`; a branch point can change it
+  // Call it for a write, before `Activity` sees that. The fault has the hosts of its line, the
+  // writer first, and a moment with the name of the step. Returns false if the faults have ended,
+  // or if the user's choice of faults rules this one out.
+  std::function<bool(Fault, const StreamEnd&)> inject_at_write;
+  // See `Activity::steps_on_link`.
+  std::function<std::uint64_t(Role, HostId from, HostId to)> steps_on_link;
+  std::function<std::string(const Fault&)> line_of;
+  LastingOutage* outage = nullptr;      // null if nobody would act on a suspicion
   std::vector<ServedRequest> requests;  // since the setup, if `lists_requests`
   std::set<HostId> lost_hosts;          // they stay down, as `may_lose` allows
 
@@ -108,6 +121,7 @@ struct RunFacts {
   std::vector<sim::RunTotals::ErrorLine> excused;
   std::vector<sim::RunTotals::ErrorLine> exits;
   std::vector<sim::RunTotals::Case> cases;
+  Failure::Suite suite;
   RunMarks marks;                           // only if the run is logged
   std::optional<CaseEvidence> failed_case;  // if such a case has failed the run
 
@@ -120,6 +134,7 @@ struct RunFacts {
   std::function<Timeout()> explain_timeout;
   std::function<std::vector<RunMarks::Loss>()> destroyed_messages;
   std::function<std::vector<Failure::Requests>()> requests_of_failure;
+  std::function<std::vector<sim::RunTotals::Sweep>()> sweeps;
 };
 
 }  // namespace piccolo::detail

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <memory>
 #include <stdexcept>
@@ -10,13 +11,13 @@
 
 #include "faults/fault_limits.hpp"
 #include "faults/late_faults.hpp"
+#include "faults/steps.hpp"
 #include "faults/themes.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "run/control_run.hpp"
 #include "run/core_liveness.hpp"
 #include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "run/needed_faults.hpp"
 #include "run/run_moments.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
@@ -29,6 +30,10 @@ namespace {
 // The recovery only waits for the requests that began before it. So clients first get this much
 // time to send some to a host that stays down.
 constexpr Duration time_to_meet_loss = std::chrono::seconds(5);
+
+bool waits_for_call(const Fault& fault) noexcept {
+  return fault.moment && fault.moment->name == steps::call;
+}
 
 // The phases of a run. Each returns true if nothing failed.
 class Run final : PausedRun {
@@ -45,14 +50,16 @@ class Run final : PausedRun {
   bool all_phases() {
     const auto continues_after = [this](RunEnd end) { return control_.until > end; };
     return begin() && continues_after(RunEnd::first_draft) && settle_plan() &&
-           continues_after(RunEnd::final_plan) && run_with_faults() && recover() &&
-           continues_after(RunEnd::recovery) && stop() && check_end() && check_leaks();
+           (continues_after(RunEnd::final_plan) || sim_.choices.sweep) && run_with_faults() &&
+           continues_after(RunEnd::final_plan) && recover() && continues_after(RunEnd::recovery) &&
+           stop() && check_end() && check_leaks();
   }
 
   std::vector<std::string> plan_as_lines() const {
     std::vector<std::string> lines;
-    lines.reserve(plan_.size());
-    for (const Fault& fault : plan_) lines.push_back(to_line(fault, scene_));
+    for (const FaultPlan* const faults : std::array<const FaultPlan*, 2>{&plan_, &sim_.swept}) {
+      for (const Fault& fault : *faults) lines.push_back(to_line(fault, scene_));
+    }
     return lines;
   }
 
@@ -70,6 +77,8 @@ class Run final : PausedRun {
     if (control_.on_pause || sim_.facts.lists_requests || !enabled_faults(sim_.scenario).empty())
       sim_.activity.watch(world_, scene_);
     if (sim_.facts.lists_requests) sim_.activity.list_requests_in(sim_.facts.requests);
+    if (sim_.facts.lists_requests || std::ranges::any_of(sim_.listed, waits_for_call))
+      sim_.activity.report_calls();
     if (sim_.set_up && !set_up()) return false;
     sim_.phase = RunPhase::faults;
     add_control();
@@ -297,7 +306,7 @@ class Run final : PausedRun {
     sim_.phase = RunPhase::recovery;
     sim_.depth.faults_ended();
     for (const auto& action : sim_.heal_actions) action();
-    const TimePoint start = world_.now();
+    const TimePoint start = world_.now() + time_of_pauses(sim_.facts.outage);
     sim_.settled();
     while (!sim_.all_met()) {
       const auto* const next = first_due();
@@ -416,14 +425,17 @@ RunResult run_built(Simulation::Impl& simulation, const Scenario& given,
   return simulation.result(std::move(measured));
 }
 
+}  // namespace
+
 RunResult run_once(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                   const RunControl& control) {
+                   const RunControl& control, piccolo::detail::LastingOutage* outage) {
   const std::int64_t before = frame_pool::live_blocks();
   RunResult result;
   std::shared_ptr<std::optional<FailedAssertion>> assertion;
   std::shared_ptr<std::string> exception;
   {
     Simulation::Impl simulation(world, scenario, seed, control.watcher);
+    simulation.facts.outage = outage;
     assertion = simulation.trap.first;
     exception = simulation.late_exception;
     if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
@@ -447,20 +459,6 @@ RunResult run_once(const WorldDescription& world, const Scenario& scenario, std:
          fmt::format("{} coroutine frames outlived the world", left));
   }
   return result;
-}
-
-}  // namespace
-
-RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                     const RunControl& control) {
-  if (!has_known_with_needs(scenario)) return run_once(world, scenario, seed, control);
-  RunControl own = control;
-  own.on_pause = nullptr;  // a copy of this process would continue with another scenario
-  own.pauses = {};
-  const auto repeat = [&](const Scenario& other) {
-    return run_once(world, other, seed, {nullptr, control.until, control.notes_moments});
-  };
-  return with_needs_confirmed(run_once(world, scenario, seed, own), scenario, repeat);
 }
 
 }  // namespace piccolo::sim

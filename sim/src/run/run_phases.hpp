@@ -11,13 +11,14 @@
 #include "piccolo/sim/run_observer.hpp"
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
+#include "run/lasting_outage.hpp"
 
 namespace piccolo::sim {
 
 // How far a run goes, unless it fails. Random faults depend on what it has done so far.
 enum class RunEnd : std::uint8_t {
   first_draft,  // of its faults; it stops before the first one
-  final_plan,   // after it has measured a failover, if its theme does that
+  final_plan,   // after it has measured a failover or ended its sweep, if its theme does that
   recovery,
   shutdown,
 };
@@ -47,7 +48,11 @@ struct RunControl {
   std::span<const Duration> pauses = {};
 };
 
-// As `run_world`, but a violation has no `detail` yet.
+// Goes through the phases once. `outage` is for `RunFacts`, and can be null.
+RunResult run_once(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                   const RunControl& control, piccolo::detail::LastingOutage* outage);
+// As `run_world`, but a violation has no `detail` yet. It repeats the run if the verdict needs
+// that.
 RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                      const RunControl& control);
 

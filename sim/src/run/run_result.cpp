@@ -227,6 +227,7 @@ void RunTotals::add(const RunTotals& other) {
   add_error_lines(excused, other.excused);
   add_error_lines(exits, other.exits);
   add_cases(cases, other.cases);
+  add_sweeps(sweeps, other.sweeps);
   families |= other.families;
   runs_with_connection += other.runs_with_connection;
   runs_without_connection += other.runs_without_connection;

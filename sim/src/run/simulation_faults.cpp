@@ -4,12 +4,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <utility>
 
+#include "faults/fault_limits.hpp"
 #include "faults/fault_targets.hpp"
 #include "faults/network_faults.hpp"
 #include "faults/subjects.hpp"
+#include "faults/suite_seeds.hpp"
 #include "faults/trusted_nodes.hpp"
 #include "run/damage_limit.hpp"
 #include "run/simulation_impl.hpp"
@@ -49,9 +52,10 @@ bool Simulation::Impl::is_network_calm() const {
 
 void Simulation::Impl::reseed(std::uint64_t to) {
   the_world->reseed(to);
-  // A paced run stays paced, and another one does not become so.
-  const bool is_other_half = Pacing::is_paced_seed(to) != Pacing::is_paced_seed(seed);
-  choices = choices_of(scenario, scenario.measured_pass && is_other_half ? to + 1 : to);
+  // A paced run stays paced, a sweep stays one, and no other run becomes either.
+  const SuiteSeed alike{SuiteSeed::of(seed).kind, SuiteSeed::of(to).number};
+  choices = choices_of(scenario, scenario.measured_pass ? alike.seed() : to);
+  facts.sweep = choices.sweep;
   piccolo::detail::Preemptions::of(*the_world).depths = choices.preemption;
 }
 
@@ -145,6 +149,29 @@ void Simulation::Impl::pause_faults_until(TimePoint time) {
   schedule->pause_until(time);
   for (piccolo::detail::BegunFault& each : facts.faults)
     each.until = std::min(each.until, the_world->now());
+}
+
+void Simulation::Impl::serve_suites() {
+  facts.end_fault_phase = [this] { end_fault_phase(); };
+  facts.inject_at_write = std::bind_front(&Impl::inject_at_write, this);
+  facts.steps_on_link = std::bind_front(&Activity::steps_on_link, &activity);
+  facts.line_of = [this](const Fault& fault) { return to_line(fault, scene()); };
+  facts.sweep = choices.sweep;
+  if (choices.pacing && !scenario.measured_pass->has_given_passes)
+    facts.whole_passes = choices.pacing->passes();
+}
+
+// The fault is kept with the number of its step, so that a list of the faults gives the same run.
+bool Simulation::Impl::inject_at_write(Fault fault, const StreamEnd& end) {
+  if (!schedule || have_faults_ended || !fault.moment || !choices.enabled.has(fault.kind) ||
+      !is_left_to_incidents(fault.kind, scenario.profile))
+    return false;
+  fault.moment->nth = activity.steps_on_link(end.role, fault.subjects[0], fault.subjects[1]) + 1;
+  FaultPlan one{std::move(fault)};
+  limit_counts(one, scenario.profile, swept);
+  if (one.empty()) return false;
+  schedule->add_at_step(swept.emplace_back(std::move(one.front())), end.connection);
+  return true;
 }
 
 void Simulation::Impl::end_fault_phase() {

@@ -79,7 +79,7 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
   facts.is_known = [this](std::string_view invariant, const std::string& detail) {
     return continues_after(source_of_check(invariant), invariant, detail);
   };
-  facts.end_fault_phase = [this] { end_fault_phase(); };
+  serve_suites();
   options.ready_order = choices.order;
 }
 

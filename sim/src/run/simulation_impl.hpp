@@ -252,6 +252,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool has_build_thrown = false;         // then the world is incomplete, and does not run
   // The text of an exception from the destructor of a kept object. Shared, to outlive this.
   const std::shared_ptr<std::string> late_exception = std::make_shared<std::string>();
+  FaultPlan swept;                        // the faults that the sweep has placed so far
   FaultPlan listed;                       // by the scenario
   std::vector<BrokenHost> broken;         // listed by the scenario
   std::vector<PauseSpan> pauses;          // by faults that have begun
@@ -288,6 +289,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void pause_faults(Duration time);
   void pause_faults_until(TimePoint time);
   void end_fault_phase();
+  void serve_suites();
+  bool inject_at_write(Fault fault, const StreamEnd& end);
   void explain_timeout(Failure& failure) const;
   void fail_assertion();
   FailureSource source_of_check(std::string_view invariant) const;

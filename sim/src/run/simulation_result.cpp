@@ -69,6 +69,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   if (!the_world->failure()) totals.excused = facts.excused;
   totals.exits = facts.exits;
   totals.cases = facts.cases;
+  if (facts.sweeps) totals.sweeps = facts.sweeps();
   for (const Sometimes& each : possibilities) {
     totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});
     if (each.seen) totals.depth.probes.push_back(RunDepth::count(each.name, each.phases));
@@ -141,6 +142,7 @@ void Simulation::Impl::add_evidence(RunResult& result) const {
   if (result.violation->liveness && facts.explain_timeout)
     explain_timeout(result.violation->failure);
   if (facts.requests_of_failure) result.violation->failure.requests = facts.requests_of_failure();
+  result.violation->failure.suite = facts.suite;
   for (const State& hint : hints) {
     if (std::string line = hint(); !line.empty()) sections.push_back({{}, {{{}, std::move(line)}}});
   }

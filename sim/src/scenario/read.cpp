@@ -140,6 +140,12 @@ constexpr std::array of_top{
            },
            "1 to 1000", "",
            "the faults end early, once each `must_succeed` client has exited this often"},
+    TopKey{"", "same_order", "1",
+           [](const ConfigValue& value, Scenario& scenario) {
+             value.integer(scenario.same_order, 1, 1000);
+           },
+           "1 to 1000", "",
+           "so many first passes of a suite get the same random bytes, whatever the seed"},
     TopKey{"", "date", "2027-03-01", read_date, "a date, with or without a time", "2026-01-01",
            "what the clocks of the hosts show at the start, in UTC"},
     TopKey{"", "recovery_timeout", R"("2m")", read_time<&Scenario::recovery_timeout>,

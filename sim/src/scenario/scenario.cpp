@@ -6,6 +6,7 @@
 #include "faults/long_outage.hpp"
 #include "faults/pacing.hpp"
 #include "faults/rules.hpp"
+#include "faults/suite_seeds.hpp"
 #include "faults/themes.hpp"
 #include "faults/trusted_nodes.hpp"
 #include "faults/tuning.hpp"
@@ -13,6 +14,24 @@
 #include "scenario/traits_of.hpp"
 
 namespace piccolo::sim {
+
+namespace {
+
+void settle_passes(Scenario& scenario, const Theme& theme, std::uint64_t seed,
+                   const SystemTraits& traits) {
+  const piccolo::detail::SuitePass& pass = *traits.pass;
+  const bool is_sweep = theme.phase == Theme::Phase::of_sweep;
+  if (scenario.passes == 0)
+    scenario.passes = is_sweep ? pass.sweeps.front().passes_max : Pacing(seed, traits).passes_max();
+  // The first pass of a sweep is always like the measured one, so each seed achieves something.
+  if (is_sweep) scenario.same_order = std::max({scenario.same_order, pass.same_order, 1U});
+  scenario.duration = Pacing::longest_phase(pass, scenario.passes);
+  // Preemptions make a pass several times as slow, and the other seeds have them.
+  KindProfile& preemptions = scenario.profile.of(FaultKind::preempt);
+  if (preemptions == KindProfile()) preemptions.count_max = 0;
+}
+
+}  // namespace
 
 bool draws_sizes(const Scenario& scenario) {
   const auto names_times = [](const KindProfile& profile) { return profile.from.count() > 0; };
@@ -61,6 +80,13 @@ FaultSet faults_ruled_out(const Scenario& scenario) {
   return kinds;
 }
 
+bool is_swept(const Scenario& scenario) {
+  return !scenario.listed && scenario.measured_pass &&
+         theme_of(SuiteSeed().seed(), enabled_faults(scenario), scenario.profile,
+                  traits_of(scenario))
+                 .phase == Theme::Phase::of_sweep;
+}
+
 Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t seed) {
   const Random random = Random(seed).child("size");
   const bool drawn = draws_sizes(scenario);
@@ -73,14 +99,7 @@ Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t
   if (!drawn) return scenario;
   const SystemTraits traits = traits_of(scenario);
   const Theme& theme = theme_of(seed, enabled_faults(scenario), scenario.profile, traits);
-  if (theme.phase == Theme::Phase::of_passes) {
-    const Pacing pacing(seed, traits);
-    scenario.duration = pacing.longest_phase();
-    if (scenario.passes == 0) scenario.passes = pacing.passes();
-    // Preemptions make a pass several times as slow, and the other seeds have them.
-    KindProfile& preemptions = scenario.profile.of(FaultKind::preempt);
-    if (preemptions == KindProfile()) preemptions.count_max = 0;
-  }
+  if (theme.follows_suite()) settle_passes(scenario, theme, seed, traits);
   if (theme.phase == Theme::Phase::brief) scenario.duration = tuning::first_round.phase;
   // A C++ world has said how long its runs may be.
   if (theme.phase == Theme::Phase::of_long_outage)

@@ -37,6 +37,7 @@ void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world
   if (scenario.date) out.line("date", format_date(*scenario.date));
   if (scenario.duration) out.line("duration", toml_string(*scenario.duration));
   if (scenario.passes > 0) out.line("passes", std::to_string(scenario.passes));
+  if (scenario.same_order > 0) out.line("same_order", std::to_string(scenario.same_order));
   if (scenario.recovery_timeout)
     out.line("recovery_timeout", toml_string(*scenario.recovery_timeout));
   if (scenario.stop_timeout) out.line("stop_timeout", toml_string(*scenario.stop_timeout));

@@ -41,7 +41,8 @@ class Campaign {
 
   CampaignResult run() {
     const SeedLedger::Examiner examiner = [this](RunResult& run) { examine(run); };
-    while (!done()) {
+    plan_more_seeds();
+    while (!done() || plan_more_seeds()) {
       add_runs();
       runner_.wait();
       ledger_.settle(examiner);
@@ -59,6 +60,13 @@ class Campaign {
   bool done() const {
     if (ledger_.closed() || (deadline_ && limit_.elapsed() >= *deadline_)) return true;
     return runner_.idle() && !ledger_.more();
+  }
+
+  bool plan_more_seeds() {
+    if (!extras_.next_seeds || ledger_.ended()) return false;
+    const std::vector<std::uint64_t> seeds = extras_.next_seeds(ledger_.result().totals);
+    if (!seeds.empty()) ledger_.plan(seeds);
+    return !seeds.empty();
   }
 
   void add_runs() {

@@ -2,6 +2,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <vector>
 
 #include "piccolo/sim/campaign.hpp"
 #include "workers/run_request.hpp"
@@ -14,6 +16,9 @@ struct CampaignExtras {
   // checks determinism, that is the check of this failure.
   std::size_t explained_groups = 0;
   bool checks_one_seed_at_first = false;  // instead of ten
+  // If set, it chooses the seeds to run, again and again, until it returns none. If its first call
+  // does so, the whole range runs.
+  std::function<std::vector<std::uint64_t>(const RunTotals& so_far)> next_seeds = nullptr;
 };
 
 // It only depends on its arguments, so all shards check the same seeds. `can_keep_state` says that

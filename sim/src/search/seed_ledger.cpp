@@ -17,7 +17,13 @@ std::optional<SeedLedger::Lease> SeedLedger::take() {
   if (!more() || next_ - settled_ >= window_) return std::nullopt;
   waiting_.emplace_back();
   const std::uint64_t position = next_++;
-  return Lease{position, options_.shard.seed_at(options_.seeds, position)};
+  return Lease{position, chosen_.empty() ? options_.shard.seed_at(options_.seeds, position)
+                                         : chosen_[position]};
+}
+
+void SeedLedger::plan(std::span<const std::uint64_t> seeds) {
+  chosen_.insert(chosen_.end(), seeds.begin(), seeds.end());
+  result_.planned = planned_ = chosen_.size();
 }
 
 void SeedLedger::hand_in(std::uint64_t position, RunResult run) {
@@ -45,7 +51,7 @@ CampaignResult SeedLedger::take_result() {
   const bool cut_short =
       result_.end == CampaignEnd::interrupted || result_.end == CampaignEnd::time_budget;
   // All seeds ended before the campaign was stopped.
-  if (cut_short && done() == planned_) result_.end = CampaignEnd::all_seeds;
+  if (cut_short && done() == planned_ && chosen_.empty()) result_.end = CampaignEnd::all_seeds;
   return std::move(result_);
 }
 

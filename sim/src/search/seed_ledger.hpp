@@ -6,6 +6,8 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <span>
+#include <vector>
 
 #include "piccolo/sim/campaign.hpp"
 
@@ -26,6 +28,8 @@ class SeedLedger {
     std::uint64_t seed = 0;
   };
   std::optional<Lease> take();
+  // Adds seeds to run. From the first call on, only these run, instead of the whole range.
+  void plan(std::span<const std::uint64_t> seeds);
   // Whether there are more seeds to take, now or later.
   bool more() const noexcept { return !ended_ && next_ < planned_; }
   void hand_in(std::uint64_t position, RunResult run);
@@ -42,6 +46,7 @@ class SeedLedger {
   bool is_last_failure() const noexcept {
     return result_.failed + result_.unfinished.seeds + 1 == options_.failures_max;
   }
+  bool ended() const noexcept { return ended_; }
   bool closed() const noexcept { return closed_; }  // no more results count
 
   std::uint64_t planned() const noexcept { return planned_; }
@@ -59,6 +64,7 @@ class SeedLedger {
   std::uint64_t next_ = 0;                        // next position to take
   std::uint64_t settled_ = 0;                     // all positions below this one are counted
   std::deque<std::optional<RunResult>> waiting_;  // results from `settled_` on
+  std::vector<std::uint64_t> chosen_;             // by `plan`
   bool ended_ = false;
   bool closed_ = false;
   CampaignResult result_;

@@ -168,6 +168,11 @@ void pass_attempts(auto& way, auto& commands) {
   }
 }
 
+void pass_texts(auto& way, auto& texts) {
+  size_of(way, texts);
+  for (auto& text : texts) way(text);
+}
+
 void pass_cases(auto& way, auto& cases) {
   size_of(way, cases);
   for (auto& each : cases) {
@@ -175,6 +180,22 @@ void pass_cases(auto& way, auto& cases) {
       way(*text);
     for (auto* const number :
          {&each.passes, &each.met_faults, &each.failed_runs, &each.failure.seed})
+      way(*number);
+  }
+}
+
+void pass_sweeps(auto& way, auto& sweeps) {
+  size_of(way, sweeps);
+  for (auto& each : sweeps) {
+    way(each.client);
+    size_of(way, each.parts);
+    for (auto& part : each.parts) {
+      for (auto* const text : {&part.class_name, &part.name, &part.hits}) way(*text);
+      way(part.is_case);
+    }
+    pass_texts(way, each.remarks);
+    way(each.is_by_kind);
+    for (auto* const number : {&each.seeds, &each.seeds_per_round, &each.aimed, &each.achieved})
       way(*number);
   }
 }
@@ -235,6 +256,7 @@ void pass_totals(auto& way, auto& totals) {
   pass_error_lines(way, totals.excused);
   pass_error_lines(way, totals.exits);
   pass_cases(way, totals.cases);
+  pass_sweeps(way, totals.sweeps);
   way(totals.families);
   way(totals.runs_with_connection);
   way(totals.runs_without_connection);
@@ -251,11 +273,6 @@ void pass_totals(auto& way, auto& totals) {
   way(totals.runs_with_known);
   way(totals.runs_ended_by_known);
   pass_depth(way, totals.depth);
-}
-
-void pass_texts(auto& way, auto& texts) {
-  size_of(way, texts);
-  for (auto& text : texts) way(text);
 }
 
 void pass_path(auto& way, auto& path) {
@@ -305,6 +322,10 @@ void pass_failure(auto& way, auto& failure) {
   pass_texts(way, failure.words);
   way(failure.group);
   way(failure.blamed);
+  pass_as_number(way, failure.suite.passes);
+  pass_as_number(way, failure.suite.same_order);
+  size_of(way, failure.suite.faults);
+  for (auto& lines : failure.suite.faults) pass_texts(way, lines);
   if (has_value(way, failure.process)) pass_as_number(way, *failure.process);
 }
 

@@ -12,6 +12,7 @@
 #include "files/ioctl.hpp"
 #include "proc/directories.hpp"
 #include "process/process.hpp"
+#include "process/process_tree.hpp"
 #include "terminal/pseudo_terminals.hpp"
 #include "terminal/terminal.hpp"
 
@@ -80,8 +81,10 @@ Node memory_device(std::string name, MemoryDevice kind) {
                             if (kind < MemoryDevice::random)
                               return std::make_shared<MemoryDeviceFile>(kind, flags, Draws(0));
                             caller.process.can_be_prepared = false;
-                            const Draws random = caller.env.random.stream(
-                                "/dev/random", caller.process.random.next());
+                            const std::uint64_t key = caller.process.random.next();
+                            const Draws random = caller.process.tree.random_seed
+                                                     ? Draws(key)
+                                                     : caller.env.random.stream("/dev/random", key);
                             return std::make_shared<MemoryDeviceFile>(kind, flags, random);
                           });
 }

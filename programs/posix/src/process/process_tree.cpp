@@ -30,7 +30,9 @@ ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
       settings(with_settings),
       table(host_state<ProcessTable>(environment)),
       file_system(std::move(with_file_system)),
-      random(environment.random.stream("getrandom", start)),
+      random_seed(settings.steering ? settings.steering->random_seed : std::nullopt),
+      random(random_seed ? Random(*random_seed).stream("getrandom")
+                         : environment.random.stream("getrandom", start)),
       run_thread_(run_thread),
       supervisor_(environment.clock) {
   if (is_main() && (table->child_of_init != 0 || !table->is_implicit_init(init_id)))

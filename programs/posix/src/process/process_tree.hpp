@@ -46,8 +46,9 @@ class ProcessTree {
 
   Env& env;
   const Executable& settings;
-  const std::shared_ptr<ProcessTable> table;  // of the host
-  const FsContext file_system;                // of the first process
+  const std::shared_ptr<ProcessTable> table;       // of the host
+  const FsContext file_system;                     // of the first process
+  const std::optional<std::uint64_t> random_seed;  // see `Executable::Steering`
   Draws random;
   std::optional<Scope> background;  // for what the kernel does while programs continue
   bool has_hit_process_limit = false;

@@ -56,7 +56,10 @@ std::size_t search_length(std::size_t ticks) noexcept {
 }  // namespace
 
 Computation::Computation(Process& process, Thread& thread)
-    : process_(process), thread_(thread), preemptor_(process, thread) {
+    : process_(process),
+      thread_(thread),
+      steering_(process.tree.settings.steering.get()),
+      preemptor_(process, thread) {
   thread.time_slice = &slice_;
 }
 
@@ -107,11 +110,13 @@ void Computation::note_tick() {
   busy->ticks = ticks_;
 }
 
-// The linker, a timer of processor time and a listed preemption must each see every reading.
+// The linker, a timer of processor time, a listed preemption and the steering of a test suite must
+// each see every reading.
 void Computation::offer_readings() {
   FastClock& clock = thread_.cpu.clock;
   first_step_ = clock.step = clock.steps_end = nullptr;
-  if (process_.is_linking() || process_.timers.watches_cpu() || preemptor_.waits_at_clocks())
+  if (process_.is_linking() || process_.timers.watches_cpu() || preemptor_.waits_at_clocks() ||
+      (steering_ != nullptr && steering_->after_reading))
     return;
   const TimePoint now = process_.env.clock.now();
   const std::span<const std::uint16_t> steps = slice_.next_readings(now);
@@ -181,6 +186,9 @@ bool Computation::begin_call(std::uint64_t call) {
 // After a signal has interrupted the call, it is not over.
 bool Computation::end_call(std::uint64_t call, std::int64_t result) {
   end_of_slice_ = slice_.end_call(call, result, process_.env.clock.now());
+  if (steering_ != nullptr && !reads_clock(call)) ++steering_->calls;
+  if (steering_ != nullptr && reads_clock(call) && steering_->after_reading)
+    end_of_slice_ += steering_->after_reading();
   is_preempted_ = !thread_.repeats_call && preemptor_.stops_at_call(call, true);
   return is_preempted_ || end_of_slice_.count() > 0;
 }

@@ -16,6 +16,7 @@
 #include "machine/spin_loop.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/core/task.hpp"
+#include "piccolo/posix/executable.hpp"
 #include "process/process.hpp"
 #include "process/process_table.hpp"
 #include "scheduler/preemptor.hpp"
@@ -68,6 +69,7 @@ class Computation {
 
   Process& process_;
   Thread& thread_;
+  Executable::Steering* const steering_;  // can be null
   Preemptor preemptor_;
   TimeSlice slice_;
   const std::uint16_t* first_step_ = nullptr;  // of `FastClock`, when it was offered

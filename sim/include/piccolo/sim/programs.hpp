@@ -155,6 +155,9 @@ struct ProgramSection {
     bool operator==(const ForwardedPort&) const = default;
   };
   std::vector<ForwardedPort> localhost = {};
+  // Only with `results` and `outages`: the seed fails if a fault leaves the client unable to work
+  // for the rest of its pass.
+  bool reconnects = false;
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;

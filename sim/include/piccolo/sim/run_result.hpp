@@ -209,6 +209,30 @@ struct RunTotals {
     bool operator==(const Case&) const = default;
   };
 
+  // What the sweep of a test suite has hit (docs/guide/sweep.md).
+  struct Sweep {
+    // The requests of one test case.
+    struct Part {
+      std::string class_name;
+      std::string name;
+      // A digit for each request: 1 if its reply was lost, 2 if it was lost itself, 3 for both, and
+      // 0 for neither.
+      std::string hits;
+      bool is_case = true;  // false for requests that belong to no known case
+      bool operator==(const Part&) const = default;
+    };
+
+    std::string client;  // the name of its process
+    std::vector<Part> parts = {};
+    std::vector<std::string> remarks = {};  // how it differs from a full sweep
+    bool is_by_kind = false;                // it hits one request of each kind, and no others
+    std::uint64_t seeds = 0;                // that have run, without those with extra faults
+    std::uint64_t seeds_per_round = 0;      // so many of them aim at each request once
+    std::uint64_t aimed = 0;                // the losses that those seeds had to cause
+    std::uint64_t achieved = 0;             // of these
+    bool operator==(const Sweep&) const = default;
+  };
+
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of the trace
   Duration virtual_time{0};  // until the failure, or until the last program has ended
@@ -237,6 +261,7 @@ struct RunTotals {
   // tried in vain although no fault prevented it. Both stay 0 if that is a `Requirement`.
   std::uint64_t runs_with_connection = 0;
   std::uint64_t runs_without_connection = 0;
+  std::vector<Sweep> sweeps = {};
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

@@ -143,10 +143,13 @@ struct Scenario {
   // If not 0, the fault phase ends before its `duration` once each `must_succeed` client has exited
   // this often, or once no fault has been active for the `recovery_timeout`.
   std::uint32_t passes = 0;
-  // For Piccolo's own components, and not in files. If it is set, half of the seeds are paced.
+  // For Piccolo's own components, and not in files. If it is set, some seeds are paced or sweep.
   std::shared_ptr<const piccolo::detail::SuitePass> measured_pass = nullptr;
   Control control = Control::none;  // commands set it for their control runs; not in files
   Stated stated = {};
+  // So many first passes of each test suite get the same random bytes, whatever the seed. A runner
+  // that shuffles its cases then keeps their order.
+  std::uint32_t same_order = 0;
 
   bool operator==(const Scenario&) const = default;
 };

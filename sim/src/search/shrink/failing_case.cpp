@@ -142,7 +142,8 @@ FaultPlan plan_of(const WorldDescription& world, const Scenario& scenario, std::
     if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
     scene = simulation.scene();
     const bool is_redrawn = !scenario.listed && !scenario.branches.empty();
-    if (!simulation.faults_wait() && !is_redrawn) return simulation.plan(scene);
+    if (!simulation.faults_wait() && !is_redrawn && !simulation.choices.sweep)
+      return simulation.plan(scene);
   }
   std::vector<ListedFault> listed;
   for (std::string& line :

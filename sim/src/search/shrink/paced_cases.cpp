@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "faults/steps.hpp"
+#include "faults/suite_pass.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -37,20 +38,46 @@ void add_shifted(FailingCases& cases, const FailingCase& from, FaultPlan plan, s
   }
   const auto is_same = [&plan](const FailingCase& each) { return each.plan == plan; };
   if (plan.empty() || std::ranges::any_of(cases, is_same)) return;
-  FailingCase& added = cases.emplace_back(from);
-  added.plan = std::move(plan);
-  added.scenario.passes = 1;
+  cases.emplace_back(from).plan = std::move(plan);
+}
+
+// One pass as it was measured. Its latency is no fault, but it stays, because it lets a report tell
+// which requests belong to a case.
+FailingCase as_measured(FailingCase made, const piccolo::detail::Failure& failure) {
+  made.scenario.passes = 1;
+  made.scenario.same_order = failure.suite.same_order;
+  if (made.network.size() != 1 || made.network.front().by >= piccolo::detail::paced_latency)
+    return made;
+  made.network.clear();
+  made.scenario.link = LatencyModel{.base = piccolo::detail::paced_latency};
+  return made;
+}
+
+// A case usually fails because of its own fault, and otherwise because of what the previous one has
+// left behind.
+void add_swept(FailingCases& cases, const FailingCase& from,
+               const std::vector<std::vector<std::string>>& hits) {
+  for (const std::vector<std::string>& lines : hits) {
+    FaultPlan plan;
+    for (const std::string& line : lines) {
+      if (auto fault = parse_fault(line, from.scene)) plan.push_back(std::move(*fault));
+    }
+    add_shifted(cases, from, std::move(plan), 0);
+  }
 }
 
 }  // namespace
 
-FailingCases with_faults_of_failed_part(const FailingCase& from,
+FailingCases with_faults_of_failed_part(const FailingCase& failing,
                                         const piccolo::detail::Failure& failure) {
   constexpr std::int64_t shift_max = 8;
   constexpr std::size_t cases_max = 40;
   constexpr std::size_t alone_max = 4;
   FailingCases cases;
-  if (from.scenario.passes == 0 || from.plan.size() < 2) return cases;
+  if (failing.scenario.passes == 0 || (failing.plan.size() < 2 && failure.suite.faults.empty()))
+    return cases;
+  const FailingCase from = as_measured(failing, failure);
+  add_swept(cases, from, failure.suite.faults);
   const FaultPlan of_case = faults_at(from.plan, failure.requests, true);
   // An earlier fault often adds the handshake of a new connection, so lower numbers come first.
   for (std::int64_t distance = 0; distance <= shift_max && cases.size() < cases_max; ++distance) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "piccolo/sim/detail/shrink.hpp"
@@ -31,6 +32,9 @@ std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
   // A run that has ended its worker has no trace hash, and has not told its plan.
   FailingCase start =
       case_of(world, wanted, seed, options.fork, original.trace_hash != 0 ? &first.plan : nullptr);
+  // A seed can end its faults before its limit of passes, which a list of faults cannot.
+  if (const std::uint32_t passes = original.violation->failure.suite.passes; passes > 0)
+    start.scenario.passes = std::min(start.scenario.passes, passes);
   Repro limits;
   limits.seed = seed;
   keep_limits(scenario, limits);

@@ -181,6 +181,17 @@ struct Executable {
   // Called when one of its processes has written to its standard output, unless that is a file. It
   // also gets what goes through a pipe to another process.
   std::function<void(int process, std::span<const std::byte> data)> wrote_output = {};
+
+  // For Piccolo's own components, which run a test suite again and again. They may change it
+  // between two starts.
+  struct Steering {
+    // If set, it determines the random bytes of the next start, in place of the seed of the run.
+    std::optional<std::uint64_t> random_seed = {};
+    // If set, it is called after each reading of a clock. The thread then pauses for so long.
+    std::function<Duration()> after_reading = {};
+    std::uint64_t calls = 0;  // the system calls of all starts so far, without those readings
+  };
+  std::shared_ptr<Steering> steering = {};
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

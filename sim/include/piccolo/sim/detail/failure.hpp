@@ -76,6 +76,15 @@ struct Failure {
     bool is_of_case = false;          // then the numbers are estimates
   };
 
+  // What helps to shrink the failure of a test suite.
+  struct Suite {
+    std::uint32_t passes = 0;      // that began during the faults
+    std::uint32_t same_order = 0;  // for `Scenario`, so that a pass has the measured order
+    // The hits of a sweep near the failure, the most likely first. Each has the lines of its faults
+    // for a pass without any others.
+    std::vector<std::vector<std::string>> faults = {};
+  };
+
   // How the same seed has failed in a control run.
   struct Control {
     std::string invariant;
@@ -97,6 +106,7 @@ struct Failure {
   std::vector<Requests> requests = {};
   // A bit for the family of each fault that `sections` name as having hit a request.
   std::uint64_t blamed = 0;
+  Suite suite = {};
 
   std::string headline() const { return headline_of(message); }
 };

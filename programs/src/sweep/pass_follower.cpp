@@ -1,0 +1,167 @@
+#include "pass_follower.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "faults/stable_sort.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+// The less likely something is, the more it costs. After a fault, the most likely thing is that the
+// next case begins.
+constexpr struct {
+  int other_shape = 4, other_text = 2, other_rest = 1;
+  int extra = 5, extra_after_fault = 3, retry = 1, handshake = 1;
+  int goes_on = 1, clean_up = 2, skip = 3;
+  int skipped_case = 2, skipped_cases_max = 8, middle_of_case = 2;
+  int hopeless = 30;  // more than the best path
+} alignment_costs;
+
+constexpr std::uint32_t skips_remembered = 16;  // concurrent requests can change their order
+
+}  // namespace
+
+PassFollower::PassFollower(const SuiteSweep& sweep) : sweep_(&sweep) {
+  for (std::uint32_t index = 0; index < sweep.ordered; ++index) {
+    const RequestMarks& marks = sweep.requests[index].marks;
+    for (const std::uint64_t each : {marks.kind, marks.shape, marks.text}) {
+      if (each == 0) continue;
+      std::vector<std::uint32_t>& places = places_[each];
+      if (places.empty() || places.back() != index) places.push_back(index);
+    }
+  }
+}
+
+int PassFollower::cost_of_difference(const RequestMarks& marks, std::uint32_t request) const {
+  const RequestMarks& own = sweep_->requests[request].marks;
+  if (own.shape != 0 && own.shape != marks.shape) return alignment_costs.other_shape;
+  const bool is_alike =
+      own.text != 0 ? own.text == marks.text : own.has_new_text == marks.has_new_text;
+  return (is_alike ? 0 : alignment_costs.other_text) +
+         (own.follows_rest == marks.follows_rest ? 0 : alignment_costs.other_rest);
+}
+
+int PassFollower::cost_of_extra(const Path& path, const RequestMarks& marks) const {
+  if (marks.is_handshake) return alignment_costs.handshake;
+  if (!path.is_disturbed()) return alignment_costs.extra;
+  return marks.text == hit_text_ ? alignment_costs.retry : alignment_costs.extra_after_fault;
+}
+
+int PassFollower::cost_of_jump(const Path& path, std::uint32_t to) const {
+  const auto& costs = alignment_costs;
+  if (path.is_disturbed() && to == path.disturbed_until) return 0;
+  if (to == path.next) return path.is_at_fault ? costs.goes_on : 0;
+  if (path.is_disturbed() && to < path.disturbed_until) return costs.clean_up;
+  const std::uint32_t part = sweep_->requests[to].part;
+  const std::uint32_t from = sweep_->requests[std::max(path.next, path.disturbed_until)].part;
+  const int far = static_cast<int>(std::min<std::uint32_t>(
+      (part - from) * static_cast<std::uint32_t>(costs.skipped_case), costs.skipped_cases_max));
+  const bool is_first = sweep_->parts[part].first == to;
+  if (path.is_disturbed()) return far + (is_first ? 0 : costs.middle_of_case);
+  return costs.skip + far + (is_first || part == from ? 0 : costs.middle_of_case);
+}
+
+// The next few that look alike, both from here and from the beginning of the next case.
+std::vector<std::uint32_t> PassFollower::candidates(const Path& path,
+                                                    const RequestMarks& marks) const {
+  constexpr int tried = 2;
+  std::vector<std::uint32_t> found;
+  if (path.next >= sweep_->ordered) return found;
+  const std::uint32_t next_case = sweep_->parts[sweep_->requests[path.next].part].end;
+  for (const std::uint64_t mark : {marks.kind, marks.shape, marks.text}) {
+    const auto places = places_.find(mark);
+    if (places == places_.end()) continue;
+    for (const std::uint32_t from : {path.next, next_case}) {
+      auto each = std::ranges::lower_bound(places->second, from);
+      for (int left = tried; left > 0 && each != places->second.end(); --left, ++each) {
+        if (std::ranges::count(found, *each) == 0) found.push_back(*each);
+      }
+    }
+  }
+  return found;
+}
+
+void PassFollower::extend(const Path& path, const RequestMarks& marks,
+                          std::vector<Path>& to) const {
+  const auto match = [&](std::uint32_t request, int cost) -> Path& {
+    Path& made = to.emplace_back(path);
+    made.cost += cost + cost_of_difference(marks, request);
+    made.latest = request;
+    made.is_at_fault = false;
+    ++made.matched;
+    return made;
+  };
+  for (const std::uint32_t request : candidates(path, marks)) {
+    Path& made = match(request, cost_of_jump(path, request));
+    const std::uint32_t distance = request - path.next;
+    made.next = request + 1;
+    // A fault explains what it has skipped, so that will not come later.
+    made.skipped = distance >= skips_remembered || (distance > 0 && path.is_disturbed())
+                       ? 0
+                       : (path.skipped << distance | ((1U << distance) - 1)) << 1U;
+  }
+  for (std::uint32_t back = 1; back < std::min(skips_remembered, path.next); ++back) {
+    const std::uint32_t request = path.next - 1 - back;
+    if ((path.skipped >> back & 1U) != 0 && sweep_->requests[request].marks.kind == marks.kind)
+      match(request, 0).skipped &= ~(1U << back);
+  }
+  Path& extra = to.emplace_back(path);
+  extra.cost += cost_of_extra(path, marks);
+  extra.latest.reset();
+}
+
+void PassFollower::keep_agreed_hits(Path& path, const Path& other) {
+  if (path.hits == other.hits || *path.hits == *other.hits) return;
+  std::vector<Index> agreed = *path.hits;
+  for (std::size_t at = 0; at < agreed.size(); ++at) {
+    if (agreed[at] != (*other.hits)[at]) agreed[at].reset();
+  }
+  path.hits = std::make_shared<std::vector<Index>>(std::move(agreed));
+}
+
+PassFollower::Index PassFollower::follow(const RequestMarks& marks) {
+  constexpr std::size_t paths_max = 16;
+  latest_text_ = marks.text;
+  std::vector<Path> all;
+  for (const Path& each : paths_) extend(each, marks, all);
+  paths_.clear();
+  const auto state = [](const Path& each) {
+    return std::tuple(each.next, each.latest, each.is_disturbed());
+  };
+  for (Path& each : stably_sorted(std::move(all), &Path::cost)) {
+    if (!paths_.empty() && each.cost > paths_.front().cost + alignment_costs.hopeless) break;
+    const auto same = std::ranges::find(paths_, state(each), state);
+    if (same != paths_.end() && same->cost == each.cost) keep_agreed_hits(*same, each);
+    if (same == paths_.end() && paths_.size() < paths_max) paths_.push_back(std::move(each));
+  }
+  return paths_.front().latest;
+}
+
+void PassFollower::add_fault() {
+  hit_text_ = latest_text_;
+  for (Path& each : paths_) {
+    std::vector<Index> hits = *each.hits;
+    hits.push_back(each.latest);
+    each.hits = std::make_shared<std::vector<Index>>(std::move(hits));
+    each.is_at_fault = true;
+    if (each.next > 0)
+      each.disturbed_until = sweep_->parts[sweep_->requests[each.next - 1].part].end;
+  }
+}
+
+// A pass may end anywhere after a fault, because its runner may give up.
+PassFollower::Outcome PassFollower::outcome() const {
+  const auto total = [this](const Path& each) {
+    const bool may_end = each.is_disturbed() || each.next == sweep_->ordered;
+    return each.cost + (may_end ? 0 : alignment_costs.skip);
+  };
+  Path best = *std::ranges::min_element(paths_, {}, total);
+  for (const Path& each : paths_) {
+    if (total(each) == total(best)) keep_agreed_hits(best, each);
+  }
+  return {*best.hits, best.next == 0 ? Index() : Index(best.next - 1), best.matched};
+}
+
+}  // namespace piccolo::programs

@@ -1,0 +1,80 @@
+#pragma once
+
+// Places the faults of a sweep seed while its suites run, and records what they have really hit. In
+// other seeds, it only reports that nothing was hit.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "health/suite_passes.hpp"
+#include "pass_follower.hpp"
+#include "seed_targets.hpp"
+#include "suite_requests.hpp"
+
+namespace piccolo::programs {
+
+class Sweeper final : public Observer, SuiteRequests::Listener {
+ public:
+  // The arguments must outlive this. Create it after `ClientErrors`. The scenario must have a
+  // `measured_pass`.
+  Sweeper(sim::Simulation& simulation, const HealthFacts& facts, const SuitePasses& passes);
+
+ private:
+  using Target = SuiteSweep::Target;
+  using SweepFault = piccolo::detail::SweepFault;
+
+  struct Hit {
+    Target target;  // as far as is known when it is made
+    SuiteRequest request;
+    std::vector<Fault> faults = {};  // numbered as in a pass without other faults
+    std::shared_ptr<const SuiteRequests::Offsets> offsets = nullptr;
+    std::uint64_t lost_from = 0;  // in the direction that is lost
+  };
+  struct Pass {
+    std::vector<Target> aimed;
+    PassReader reader;
+    PassFollower follower;
+    std::vector<Hit> hits = {};
+    std::optional<std::size_t> retried = {};  // the hit whose retries are lost, too
+    TimePoint silent_until = {};
+  };
+  struct Suite {
+    const SuiteSweep* sweep = nullptr;
+    const RunProcesses::Client* client = nullptr;
+    sim::RunTotals::Sweep totals = {};
+    std::optional<std::uint64_t> number = {};  // of `targets`
+    std::optional<SeedTargets> targets = {};
+    std::optional<Pass> pass = {};
+    std::uint32_t passes = 0;
+
+    bool is_done() const { return targets && (targets->empty() || passes >= sweep->passes_max); }
+  };
+
+  void program_started(ProcessId process) override;
+  void program_exited(ProcessId process, int code) override;
+  void sends(ProcessId process, SuiteRequest request, const SuiteRequests::Write& write) override;
+  void replies(ProcessId process, std::uint64_t id, std::uint64_t reply,
+               const SuiteRequests::Write& write) override;
+
+  Suite* running(ProcessId process);
+  void take_turn(Suite& suite);
+  bool loses_retry(Suite& suite, const SuiteRequest& request, const SuiteRequests::Write& write);
+  static std::optional<Target> take_target(Suite& suite, const RequestMarks& marks,
+                                           PassFollower::Index found, bool is_ordered);
+  void inject(Suite& suite, Hit& hit, std::uint64_t nth_if_calm, const SuiteRequests::Write& write);
+  std::vector<Target> real_hits(const Suite& suite, const PassFollower::Outcome& outcome) const;
+  void suggest_faults(const Suite& suite, std::size_t last_hit);
+  void suggest_faults_of_failed_case(const Suite& suite);
+
+  sim::Simulation& simulation_;
+  World& world_;
+  const HealthFacts& facts_;
+  const SuitePasses& passes_;
+  const piccolo::detail::SuitePass& measured_;
+  std::optional<SuiteRequests> requests_;  // only in a sweep seed
+  std::map<ProcessId, Suite> suites_;
+};
+
+}  // namespace piccolo::programs
