@@ -22,7 +22,7 @@ const MeasuredTests& ProgramsExtension::measure(const sim::WorldDescription& wor
       std::ranges::any_of(scenario.programs.clients, &sim::ProgramSection::must_succeed);
   const std::size_t variants =
       std::max<std::size_t>(count_test_variants(world, scenario), has_test ? 1 : 0);
-  const auto build_variant = [](sim::Simulation& sim, std::size_t each) {
+  const auto build_variant = [](sim::Simulation& sim, Measurement each) {
     build_programs(sim, std::nullopt, each);
   };
   return measured_

@@ -55,10 +55,10 @@ using sim::ShellCommand;
 class Builder {
  public:
   // Throws CannotStart, as `build` does.
-  // With a `test_variant`, it builds the run of `measure_tests`.
-  Builder(sim::Simulation& simulation, std::optional<std::size_t> test_variant)
+  // With a `measurement`, it builds the run of `measure_tests`.
+  Builder(sim::Simulation& simulation, std::optional<Measurement> measurement)
       : sim_(simulation),
-        test_variant_(test_variant),
+        measurement_(measurement),
         programs_(simulation.keep<sim::Programs>(with_workloads_as_clients(
             simulation, with_image_defaults(simulation.scenario().programs)))),
         recovery_timeout_(simulation.facts().recovery_timeout),
@@ -88,9 +88,10 @@ class Builder {
     sim_.keep<UnknownNames>(sim_, programs_);
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
-    if (test_variant_) {
+    if (measurement_) {
       const HealthFacts& facts = add_judges(all);
-      sim_.keep<FirstAttempts>(sim_, facts, client_errors_->cases().passes());
+      sim_.keep<FirstAttempts>(sim_, facts, client_errors_->cases().passes(),
+                               measurement_->is_survey);
       return;
     }
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
@@ -136,7 +137,9 @@ class Builder {
     const std::vector<Instance> clients = client_instances(programs_);
     std::vector<Instance> all = nodes;
     all.insert(all.end(), clients.begin(), clients.end());
-    const TestPlan tests = plan_tests(all, commands_, sim_.random(), test_variant_);
+    const TestPlan tests =
+        plan_tests(all, commands_, sim_.random(),
+                   measurement_.transform([](Measurement each) { return each.variant; }));
     for (const Instance& node : nodes) add_node(node);
     for (const Instance& client : clients) {
       const bool has_tests =
@@ -224,7 +227,7 @@ class Builder {
     };
     collect_results(section, process, client_errors_, program);
     forward_localhost(programs_, section, sim_.world(), hosts_, program);
-    if (is_test_suite(section) && !test_variant_) {
+    if (is_test_suite(section) && !measurement_) {
       auto* const retries = &sim_.keep<SuiteRetries>(sim_, process, recovery_timeout_);
       program.next_start = [retries](int code) { return retries->delay_after(code); };
       retries_.push_back(retries);
@@ -336,7 +339,7 @@ class Builder {
 
   void add_runners(const TestPlan& tests) {
     if (tests.runners.empty()) return;
-    composer_ = &sim_.keep<TestComposer>(sim_, test_variant_.has_value());
+    composer_ = &sim_.keep<TestComposer>(sim_, measurement_.has_value());
     const Instance& first = tests.runners.front().instance;
     add_waiting_job(first.host, first.name + "-setup-complete",
                     composer_->await_announcement(setup_timeout_ / 2));
@@ -437,7 +440,7 @@ class Builder {
   }
 
   sim::Simulation& sim_;
-  const std::optional<std::size_t> test_variant_;
+  const std::optional<Measurement> measurement_;
   const sim::Programs& programs_;
   const Duration recovery_timeout_;
   const Duration setup_timeout_;
@@ -461,7 +464,7 @@ class Builder {
 }  // namespace
 
 void build_programs(sim::Simulation& sim, std::optional<ControlKind> control,
-                    std::optional<std::size_t> test_variant) {
+                    std::optional<Measurement> measurement) {
   const sim::Scenario& scenario = sim.scenario();
   if (scenario.programs.nodes.empty() && scenario.repro)
     return sim.refuse("the repro file has no programs; add `--node NAME=COMMAND`, and the clients");
@@ -477,7 +480,7 @@ void build_programs(sim::Simulation& sim, std::optional<ControlKind> control,
       std::ranges::none_of(scenario.programs.clients, &ProgramSection::must_succeed))
     sim.warn("`passes` has no effect, because no client has `must_succeed`; remove it");
   try {
-    Builder(sim, test_variant).build(control);
+    Builder(sim, measurement).build(control);
   } catch (const CannotStart& error) {
     sim.refuse(error.what());
   }

@@ -35,7 +35,7 @@ class ProgramsExtension : public FileExtension {
 
 // The `build` function of the world, of a control run, or of a run that measures the tests.
 void build_programs(sim::Simulation& sim, std::optional<ControlKind> control,
-                    std::optional<std::size_t> test_variant = {});
+                    std::optional<Measurement> measurement = {});
 
 // The extension must outlive the world.
 sim::WorldDescription programs_world(const ProgramsExtension& extension);

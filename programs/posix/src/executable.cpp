@@ -58,8 +58,11 @@ std::shared_ptr<const StartInfo> start_info(Process& process, const Executable& 
   const std::filesystem::path written = std::filesystem::path(what.directory) / what.called_as;
   const bool is_written_path =
       what.called_as.contains('/') && written.lexically_normal() == what.path;
+  std::vector<std::string> defaults = begin_session(caller, what);
+  if (what.steering && what.steering->random_seed)
+    defaults.push_back("SEED=" + std::to_string(*what.steering->random_seed));
   StartInfo info{is_written_path ? what.called_as : what.path, what.arguments,
-                 environment_of(what, begin_session(caller, what))};
+                 environment_of(what, std::move(defaults))};
   info.arguments.insert(info.arguments.begin(), what.called_as);
   // If the file cannot be run, the loader says why.
   if (OrErrno<ExecutableFile> file = find_program(caller, info))

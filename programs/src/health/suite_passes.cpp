@@ -128,11 +128,27 @@ bool SuitePasses::has_disturbed(TimeSpan span, const std::vector<TimePoint>& mom
     const auto next = std::ranges::lower_bound(sorted, within.from, {}, time_of);
     return next != sorted.end() && std::invoke(time_of, *next) < within.until;
   };
+  if (suite.results.error == Duration(0)) return has_any(moments, span, std::identity());
   const Duration edge = std::min((span.until - span.from) / 4, error_max);
   const TimeSpan middle{span.from + edge, span.until - edge};
   return has_any(moments, middle, std::identity()) ||
          (has_any(moments, span, std::identity()) &&
           has_any(suite.traffic, middle, &NetworkUse::at));
+}
+
+std::optional<std::vector<TimeSpan>> SuitePasses::located(
+    const Suite& suite, std::span<const JunitFile::Case> cases) const {
+  if (!locator_ || !suite.results.has_measured_order) return std::nullopt;
+  const std::vector<PlacedCase> all = locator_(suite.client->run);
+  std::vector<TimeSpan> spans;
+  for (auto next = all.begin(); const JunitFile::Case& each : cases) {
+    next = std::find_if(next, all.end(), [&each](const PlacedCase& placed) {
+      return placed.name == each.name && placed.class_name == each.class_name;
+    });
+    if (next == all.end()) return std::nullopt;
+    spans.push_back(next++->span.value_or(TimeSpan()));
+  }
+  return spans;
 }
 
 // Puts the cases into the order in which they ran, returns their spans, and sets `Results::error`.
@@ -157,7 +173,12 @@ std::optional<std::vector<TimeSpan>> SuitePasses::place(Suite& suite, const Juni
   const auto has_time = [](const JunitFile::Case& each) { return each.time.count() > 0; };
   if (spans && std::ranges::any_of(cases, has_time))
     suite.results.error = error_of_places(cases, pass, in_use);
-  return spans;
+  // Some runners leave out the time of their hooks, in which a client can wait to reconnect.
+  auto exact =
+      suite.results.error > 2 * detail::paced_latency ? located(suite, cases) : std::nullopt;
+  if (!exact) return spans;
+  suite.results.error = Duration(0);
+  return exact;
 }
 
 // It has run less than half of its cases or, if those are not known, of its requests.

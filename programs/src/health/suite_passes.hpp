@@ -4,6 +4,7 @@
 // `Scenario::passes` and `same_order`, and records which cases have met a fault and which requests
 // they have made.
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -47,6 +48,10 @@ class SuitePasses final : public Observer {
   // The arguments must outlive this.
   SuitePasses(sim::Simulation& simulation, const HealthFacts& facts);
 
+  // Given a suite whose pass is ending, returns all its measured cases with their spans, and
+  // without keys. It returns none if it does not know them.
+  using Locator = std::function<std::vector<PlacedCase>(ProcessId suite)>;
+  void locate_cases_by(Locator locator) { locator_ = std::move(locator); }
   // See `Executable::wrote_output`.
   void wrote_output(ProcessId suite, int process, std::span<const std::byte> data) {
     suites_.at(suite).announced.wrote(process, as_text(data), world_.now());
@@ -103,6 +108,8 @@ class SuitePasses final : public Observer {
                      const std::string& name) const;
   std::optional<std::vector<TimeSpan>> place(Suite& suite, const JunitFile& file,
                                              std::vector<JunitFile::Case>& cases) const;
+  std::optional<std::vector<TimeSpan>> located(const Suite& suite,
+                                               std::span<const JunitFile::Case> cases) const;
   // Returns false if the cases have run in another order than the measured one.
   bool restore_order(ProcessId client, const JunitFile& file,
                      std::vector<JunitFile::Case>& cases) const;
@@ -122,6 +129,7 @@ class SuitePasses final : public Observer {
   const detail::SuitePass* const measured_;  // null unless seeds are paced
   const std::uint32_t same_order_;
   std::map<ProcessId, Suite> suites_;
+  Locator locator_;
   std::optional<PlacedCase> failed_;
   std::optional<TimePoint> healed_at_;
   OutageWatch outages_{simulation_, facts_};

@@ -219,13 +219,6 @@ std::string TestCases::shown_name(const FailedCase& failed) const {
 }
 
 void TestCases::fail(const RunProcesses::Client& client, std::span<const FailedCase> failed) {
-  const FailedCase& first = failed.front();
-  if (!first.name.empty()) simulation_.group_by_name(first.name);
-  simulation_.violated(invariant_of(client, first), detail_of_case(first));
-  FailedCase shown = first;
-  shown.name = shown_name(first);
-  simulation_.facts().failed_case =
-      evidence_of_case(simulation_.world(), facts_, shown, passes_.note_failure(client, first));
   // A case can have several failures.
   std::vector<FailedCase> distinct;
   std::vector<sim::RunTotals::Case> counts;
@@ -241,6 +234,14 @@ void TestCases::fail(const RunProcesses::Client& client, std::span<const FailedC
                       .failure = {simulation_.world().seed(), short_message(each)}});
   }
   sim::add_cases(simulation_.facts().cases, counts);
+  if (simulation_.facts().only_counts_cases) return;
+  const FailedCase& first = failed.front();
+  if (!first.name.empty()) simulation_.group_by_name(first.name);
+  simulation_.violated(invariant_of(client, first), detail_of_case(first));
+  FailedCase shown = first;
+  shown.name = shown_name(first);
+  simulation_.facts().failed_case =
+      evidence_of_case(simulation_.world(), facts_, shown, passes_.note_failure(client, first));
   explain(client, distinct);
 }
 

@@ -34,17 +34,15 @@ std::shared_ptr<const detail::SuitePass> scheduled_pass(const std::string& text,
 }  // namespace
 
 FirstAttempts::FirstAttempts(sim::Simulation& simulation, const HealthFacts& facts,
-                             const SuitePasses& passes)
+                             const SuitePasses& passes, bool is_survey)
     : world_(simulation.world()) {
   world_.add_observer(*this);
   const std::vector<RunProcesses::Client>& clients = facts.processes.clients;
   for (const RunProcesses::Client& client : clients) {
     if (client.must_succeed) awaited_.insert(client.run);
   }
-  // This is how `measure_tests` asks for the measured pass.
-  const SweepSurvey* const survey = simulation.scenario().same_order == 0
-                                        ? nullptr
-                                        : &simulation.keep<SweepSurvey>(simulation, facts, passes);
+  const SweepSurvey* const survey =
+      is_survey ? &simulation.keep<SweepSurvey>(simulation, facts, passes) : nullptr;
   simulation.observe(pass_observation, [survey] {
     const auto pass = survey != nullptr ? survey->result() : std::nullopt;
     return pass ? text_of_pass(*pass) : "";
@@ -77,10 +75,9 @@ bool may_be_paced(const sim::Scenario& scenario) {
          std::ranges::any_of(scenario.programs.clients, is_test_suite);
 }
 
-MeasuredTests measure_tests(
-    sim::WorldDescription world, sim::Scenario scenario, std::size_t variants,
-    const sim::RunLimit& limit,
-    const std::function<void(sim::Simulation&, std::size_t variant)>& build) {
+MeasuredTests measure_tests(sim::WorldDescription world, sim::Scenario scenario,
+                            std::size_t variants, const sim::RunLimit& limit,
+                            const std::function<void(sim::Simulation&, Measurement)>& build) {
   const bool is_paced = may_be_paced(scenario);
   if (is_paced && !scenario.link) scenario.link = LatencyModel{.base = detail::paced_latency};
   scenario.duration = std::chrono::milliseconds(1);
@@ -88,23 +85,32 @@ MeasuredTests measure_tests(
   if (scenario.recovery_timeout <= longest_measured_test) scenario.recovery_timeout.reset();
   scenario.repro.reset();
   scenario.branches.clear();
+  scenario.same_order = 0;
   MeasuredTests measured;
-  for (std::size_t variant = 0; variant < variants; ++variant) {
-    world.build = [&build, variant](sim::Simulation& simulation) { build(simulation, variant); };
-    const bool is_surveyed = is_paced && variant == 0;
-    scenario.same_order = is_surveyed ? 1 : 0;
+  const auto measure = [&](Measurement which) {
+    world.build = [&build, which](sim::Simulation& simulation) { build(simulation, which); };
+    const Duration patience = limit.patience * (which.is_survey ? surveyed_passes_max : 1);
     const sim::RunResult run =
         sim::Runner({world, scenario},
-                    {.patience = limit.patience * (is_surveyed ? surveyed_passes_max : 1),
-                     .ends_slow_runs = limit.ends_slow_runs})
+                    {.patience = patience, .ends_slow_runs = limit.ends_slow_runs})
             .run({.seed = 1, .is_without_faults = true, .until = sim::RunEnd::recovery})
             .result;
+    std::shared_ptr<const detail::SuitePass> pass;
+    for (const sim::RunTotals::Observation& each : run.totals.observations) {
+      if (each.name == pass_observation) pass = scheduled_pass(each.value, given_passes);
+    }
+    if (scenario.same_order > 0) return pass;
     for (const sim::RunTotals::Attempts& each : run.totals.attempts)
       measured.longest = std::max(measured.longest, each.longest);
-    for (const sim::RunTotals::Observation& each : run.totals.observations) {
-      if (each.name == pass_observation) measured.pass = scheduled_pass(each.value, given_passes);
-    }
     if (!measured.failure) measured.failure = run.violation;
+    return pass;
+  };
+  if (variants > 0) measured.pass = measure({0, is_paced});
+  for (std::size_t variant = 1; variant < variants; ++variant) measure({variant, false});
+  if (measured.pass && std::ranges::any_of(measured.pass->sweeps, &SuiteSweep::is_by_kind)) {
+    scenario.same_order = 1;
+    if (auto pass = measure({0, true}); pass && pass->same_order > 0)
+      measured.pass = std::move(pass);
   }
   return measured;
 }

@@ -20,12 +20,19 @@ namespace piccolo::programs {
 class SuitePasses;
 struct HealthFacts;
 
+// Which of the runs of `measure_tests` a world is built for.
+struct Measurement {
+  std::size_t variant = 0;  // of the test commands
+  bool is_survey = false;   // it also measures the passes of the suites
+};
+
 // Takes the place of `Recovery`: the run ends when each `must_succeed` client has passed, or has
 // kept failing for the default `recovery_timeout`, and all test commands have ended.
 class FirstAttempts final : public Observer {
  public:
   // The arguments must outlive this.
-  FirstAttempts(sim::Simulation& simulation, const HealthFacts& facts, const SuitePasses& passes);
+  FirstAttempts(sim::Simulation& simulation, const HealthFacts& facts, const SuitePasses& passes,
+                bool is_survey);
 
  private:
   void program_exited(ProcessId process, int code) override;
@@ -48,10 +55,9 @@ struct MeasuredTests {
 bool may_be_paced(const sim::Scenario& scenario);
 
 // Runs the world once for each variant. `build` must give it `FirstAttempts`.
-MeasuredTests measure_tests(
-    sim::WorldDescription world, sim::Scenario scenario, std::size_t variants,
-    const sim::RunLimit& limit,
-    const std::function<void(sim::Simulation&, std::size_t variant)>& build);
+MeasuredTests measure_tests(sim::WorldDescription world, sim::Scenario scenario,
+                            std::size_t variants, const sim::RunLimit& limit,
+                            const std::function<void(sim::Simulation&, Measurement)>& build);
 
 using piccolo::detail::default_recovery_timeout;
 

@@ -11,7 +11,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SuiteSweep::Request, marks, caller, server, c
                                    comes_last, part, number)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SuiteSweep::Part, class_name, name, is_case, first, end)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SuiteSweep, suite, requests, ordered, parts, links, handshakes,
-                                   polls, remarks, is_by_kind, passes_max)
+                                   polls, remarks, is_by_kind, has_edges, passes_max)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SuitePass::Link, caller, server, requests)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SuitePass::Case, position, requests_before)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SuitePass, links, cases, affordable_passes, same_order, sweeps)

@@ -23,7 +23,8 @@ class PassDivider {
     if (sweep_.is_by_kind) {
       remark(fmt::format("only one request of each kind is hit, because {}",
                          is_too_long ? "a pass has more than 100,000 requests"
-                                     : "the order of the requests differs between passes"));
+                                     : "the order of the requests differs between passes; if the "
+                                       "runner shuffles its cases, give it a fixed seed"));
     }
     choose_links(pass);
     std::vector<SuiteRequest> own;
@@ -90,6 +91,7 @@ class PassDivider {
     if (starts.empty()) return false;
     if (edges.empty() && starts.size() > 1 && results_.error != Duration(0))
       remark("no request marks the edge of each case, so one may count for a neighbouring case");
+    sweep_.has_edges = !edges.empty();
     for (const std::uint32_t edge : edges) sweep_.requests[edge].comes_last = true;
     for (std::uint32_t at = 0; at < starts.front(); ++at) sweep_.requests[at].comes_last = true;
     for (std::size_t at = 0; at < starts.size(); ++at) {

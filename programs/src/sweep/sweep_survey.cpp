@@ -20,7 +20,10 @@ std::set<std::uint64_t> texts_of(const std::vector<SuiteRequest>& requests) {
 
 SweepSurvey::SweepSurvey(sim::Simulation& simulation, const HealthFacts& facts,
                          const SuitePasses& passes)
-    : world_(simulation.world()), passes_(passes), requests_(simulation, facts, *this) {
+    : world_(simulation.world()),
+      passes_(passes),
+      tries_same_order_(simulation.scenario().same_order > 0),
+      requests_(simulation, facts, *this) {
   for (const RunProcesses::Client& client : facts.processes.clients) {
     if (client.must_succeed && is_test_suite(*client.keys)) suites_[client.run].client = &client;
   }
@@ -32,8 +35,8 @@ void SweepSurvey::program_started(ProcessId process) {
   if (found == suites_.end() || found->second.is_done) return;
   Suite& suite = found->second;
   posix::Executable::Steering& steering = *suite.client->steering;
-  steering.random_seed =
-      suite.passes.size() == 1 ? std::nullopt : std::optional(seed_of_same_order);
+  const bool is_steered = tries_same_order_ && suite.passes.size() != 1;
+  steering.random_seed = is_steered ? std::optional(seed_of_same_order) : std::nullopt;
   suite.running = Pass{.calls = steering.calls};
 }
 
@@ -64,8 +67,9 @@ void SweepSurvey::program_exited(ProcessId process, int code) {
   pass->has_passed = code == 0;
   suite.passes.push_back(std::move(*pass));
   const std::size_t count = suite.passes.size();
+  if (count == 2) suite.is_shuffled = !keeps_order(suite, suite.passes.back());
   suite.is_done = count == 3 || code != 0 || suite.passes.front().requests.empty() ||
-                  (count == 2 && keeps_order(suite, suite.passes.back()));
+                  (count == 2 && !(suite.is_shuffled && tries_same_order_));
   const auto has_pass = [](const auto& each) { return !each.second.passes.empty(); };
   if (!first_ && std::ranges::all_of(suites_, has_pass)) first_ = passes_.measure();
 }
@@ -126,9 +130,8 @@ std::optional<piccolo::detail::SuitePass> SweepSurvey::result() const {
   for (const auto& [process, suite] : suites_) {
     if (suite.passes.empty()) continue;
     calls += suite.passes[0].calls + tuned.calls_per_request * suite.passes[0].requests.size();
-    const bool is_shuffled = suite.passes.size() == 3;
-    const bool is_restored = is_shuffled && keeps_order(suite, suite.passes[2]);
-    SuiteSweep sweep = sweep_of(suite, is_shuffled && !is_restored);
+    const bool is_restored = suite.passes.size() == 3 && keeps_order(suite, suite.passes[2]);
+    SuiteSweep sweep = sweep_of(suite, suite.is_shuffled && !is_restored);
     if (sweep.requests.empty()) continue;
     needs_same_bytes |= is_restored;
     if (is_restored && repeats_names(suite)) {

@@ -1,8 +1,8 @@
 #pragma once
 
-// Measures the suites for their sweeps, in a run without faults. The first pass gives the requests.
-// The second one gets other random bytes, and so shows what varies. If that includes the order of
-// the cases, a third pass tries whether the random bytes of the first one restore it.
+// Measures the suites for their sweeps, in a run without faults. The first pass gives the requests,
+// and the second one shows what varies. If that includes the order of the cases, another run with
+// `Scenario::same_order` does the same, and then tries in a third pass whether that restores it.
 
 #include <map>
 #include <optional>
@@ -35,6 +35,7 @@ class SweepSurvey final : public Observer, SuiteRequests::Listener {
     const RunProcesses::Client* client = nullptr;
     std::optional<Pass> running = {};
     std::vector<Pass> passes = {};  // from the first one that has passed
+    bool is_shuffled = false;
     bool is_done = false;
   };
 
@@ -50,6 +51,7 @@ class SweepSurvey final : public Observer, SuiteRequests::Listener {
 
   World& world_;
   const SuitePasses& passes_;
+  const bool tries_same_order_;
   SuiteRequests requests_;
   std::map<ProcessId, Suite> suites_;
   std::optional<piccolo::detail::SuitePass> first_;

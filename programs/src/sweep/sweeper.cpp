@@ -26,7 +26,7 @@ sim::RunTotals::Sweep without_hits(const SuiteSweep& sweep, const std::string& c
 
 }  // namespace
 
-Sweeper::Sweeper(sim::Simulation& simulation, const HealthFacts& facts, const SuitePasses& passes)
+Sweeper::Sweeper(sim::Simulation& simulation, const HealthFacts& facts, SuitePasses& passes)
     : simulation_(simulation),
       world_(simulation.world()),
       facts_(facts),
@@ -46,6 +46,25 @@ Sweeper::Sweeper(sim::Simulation& simulation, const HealthFacts& facts, const Su
   if (!simulation.facts().sweep) return;
   requests_.emplace(simulation, facts, static_cast<SuiteRequests::Listener&>(*this));
   world_.add_observer(*this);
+  passes.locate_cases_by([this](ProcessId suite) { return spans_of_cases(suite); });
+}
+
+// A case lasts from its first request to that of the next case that has made any.
+std::vector<SuitePasses::PlacedCase> Sweeper::spans_of_cases(ProcessId process) {
+  const Suite* const suite = running(process);
+  std::vector<SuitePasses::PlacedCase> cases;
+  if (suite == nullptr || !suite->sweep->has_edges) return cases;
+  const std::map<std::uint32_t, TimePoint>& starts = suite->pass.value().starts;
+  const auto start_of = [&](std::uint32_t part) {
+    const auto found = starts.lower_bound(part);
+    return found == starts.end() ? world_.now() : found->second;
+  };
+  for (std::uint32_t at = 0; const SuiteSweep::Part& part : suite->sweep->parts) {
+    if (part.is_case)
+      cases.push_back({{}, part.class_name, part.name, TimeSpan{start_of(at), start_of(at + 1)}});
+    ++at;
+  }
+  return cases;
 }
 
 // A branch point changes the turn, even during a pass.
@@ -113,6 +132,11 @@ void Sweeper::sends(ProcessId process, SuiteRequest request, const SuiteRequests
   if (place == PassReader::Place::ignored) return;
   const bool is_ordered = place == PassReader::Place::ordered;
   const PassFollower::Index found = is_ordered ? pass.follower.follow(request.marks) : std::nullopt;
+  if (found) {
+    const std::uint32_t part = suite->sweep->requests[*found].part;
+    pass.starts.erase(pass.starts.upper_bound(part), pass.starts.end());  // these were wrong
+    pass.starts.try_emplace(part, request.at);
+  }
   if ((is_ordered || suite->sweep->is_by_kind) && loses_retry(*suite, request, write)) return;
   if (world_.now() < pass.silent_until) return;
   const std::optional<Target> target = take_target(*suite, request.marks, found, is_ordered);
@@ -207,14 +231,17 @@ void Sweeper::program_exited(ProcessId process, int /*code*/) {
   for (const Hit& each : suite->pass.value().hits) {
     if (!each.faults.empty()) faulted.push_back(each.target.request);
   }
-  targets.end_pass(faulted, hits, outcome.last ? sweep.requests[*outcome.last].part : 0);
+  // A small suite can have had the same order twice by chance, and may have it again.
+  if (sweep.is_by_kind || passes_.results_of(process).has_measured_order)
+    targets.end_pass(faulted, hits, outcome.last ? sweep.requests[*outcome.last].part : 0);
   suite->totals.achieved = targets.turn().is_extra ? 0 : targets.achieved();
   suggest_faults_of_failed_case(*suite);
   suite->pass.reset();
   ++suite->passes;
   const auto is_done = [](const auto& each) { return each.second.is_done(); };
-  if (!measured_.has_given_passes && std::ranges::all_of(suites_, is_done))
-    simulation_.facts().end_fault_phase();
+  const bool are_done = std::ranges::all_of(suites_, is_done);
+  simulation_.facts().suite.has_passes_left = !are_done && passes_.failed_case() != nullptr;
+  if (are_done && !measured_.has_given_passes) simulation_.facts().end_fault_phase();
 }
 
 // For `Failure::Suite`: the faults of this hit, and those of the two before it.

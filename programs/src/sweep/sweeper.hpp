@@ -19,7 +19,7 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
  public:
   // The arguments must outlive this. Create it after `ClientErrors`. The scenario must have a
   // `measured_pass`.
-  Sweeper(sim::Simulation& simulation, const HealthFacts& facts, const SuitePasses& passes);
+  Sweeper(sim::Simulation& simulation, const HealthFacts& facts, SuitePasses& passes);
 
  private:
   using Target = SuiteSweep::Target;
@@ -39,6 +39,7 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
     std::vector<Hit> hits = {};
     std::optional<std::size_t> retried = {};  // the hit whose retries are lost, too
     TimePoint silent_until = {};
+    std::map<std::uint32_t, TimePoint> starts = {};  // of the parts that it has reached
   };
   struct Suite {
     const SuiteSweep* sweep = nullptr;
@@ -59,6 +60,7 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
                const SuiteRequests::Write& write) override;
 
   Suite* running(ProcessId process);
+  std::vector<SuitePasses::PlacedCase> spans_of_cases(ProcessId process);
   void take_turn(Suite& suite);
   bool loses_retry(Suite& suite, const SuiteRequest& request, const SuiteRequests::Write& write);
   static std::optional<Target> take_target(Suite& suite, const RequestMarks& marks,
@@ -71,7 +73,7 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
   sim::Simulation& simulation_;
   World& world_;
   const HealthFacts& facts_;
-  const SuitePasses& passes_;
+  SuitePasses& passes_;
   const piccolo::detail::SuitePass& measured_;
   std::optional<SuiteRequests> requests_;  // only in a sweep seed
   std::map<ProcessId, Suite> suites_;

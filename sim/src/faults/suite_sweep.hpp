@@ -89,6 +89,7 @@ struct SuiteSweep {
   std::set<std::uint64_t> polls;              // shapes
   std::vector<std::string> remarks;
   bool is_by_kind = false;
+  bool has_edges = false;        // the parts are exact, and not estimated from times
   std::uint32_t passes_max = 1;  // of a seed
 
  private:

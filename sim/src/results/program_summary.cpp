@@ -84,7 +84,10 @@ std::string tell_later_cases(const Report& report) {
       text += fmt::format("  also fails in {} more seed{}\n", grouped(each->failed_runs - 1),
                           each->failed_runs == 2 ? "" : "s");
   }
-  return text + tell_rest(shown, later.size());
+  text += tell_rest(shown, later.size());
+  if (!report.result.totals.sweeps.empty())
+    text += "a replay ends at the first failure of its seed; add that to `known` to see the next\n";
+  return text;
 }
 
 std::string tell_coverage(const CampaignHead& head, const RunTotals& totals) {

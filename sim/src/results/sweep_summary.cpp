@@ -98,9 +98,7 @@ std::string tell_sweep(const CampaignHead& head, const Sweep& sweep) {
 }
 
 std::string why_unfinished(const Report& report, const Sweep& sweep) {
-  if (sweep.is_by_kind)
-    return "its requests do not come in the same order in each pass; run the cases one after the "
-           "other, in a fixed order";
+  if (sweep.is_by_kind) return "it can only hit one request of each kind; see above";
   if (report.result.end == CampaignEnd::time_budget) return "raise --time-budget";
   if (report.head.has_last_seed) return "raise the end of --seeds";
   return "the seeds that aimed at the remaining requests did not hit them; those may depend on "

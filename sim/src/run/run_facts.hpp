@@ -96,6 +96,7 @@ struct RunFacts {
   // See `Activity::steps_on_link`.
   std::function<std::uint64_t(Role, HostId from, HostId to)> steps_on_link;
   std::function<std::string(const Fault&)> line_of;
+  bool only_counts_cases = false;       // a failed test case goes into `cases`, and the run goes on
   LastingOutage* outage = nullptr;      // null if nobody would act on a suspicion
   std::vector<ServedRequest> requests;  // since the setup, if `lists_requests`
   std::set<HostId> lost_hosts;          // they stay down, as `may_lose` allows

@@ -436,6 +436,7 @@ RunResult run_once(const WorldDescription& world, const Scenario& scenario, std:
   {
     Simulation::Impl simulation(world, scenario, seed, control.watcher);
     simulation.facts.outage = outage;
+    simulation.facts.only_counts_cases = control.only_counts_cases;
     assertion = simulation.trap.first;
     exception = simulation.late_exception;
     if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);

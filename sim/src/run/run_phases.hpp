@@ -46,6 +46,7 @@ struct RunControl {
   // real machine. It may fork. If it returns false, the run ends, and its result means nothing.
   std::function<bool(PausedRun&)> on_pause = nullptr;
   std::span<const Duration> pauses = {};
+  bool only_counts_cases = false;  // as in `RunFacts`
 };
 
 // Goes through the phases once. `outage` is for `RunFacts`, and can be null.

@@ -23,8 +23,7 @@ void settle_passes(Scenario& scenario, const Theme& theme, std::uint64_t seed,
   const bool is_sweep = theme.phase == Theme::Phase::of_sweep;
   if (scenario.passes == 0)
     scenario.passes = is_sweep ? pass.sweeps.front().passes_max : Pacing(seed, traits).passes_max();
-  // The first pass of a sweep is always like the measured one, so each seed achieves something.
-  if (is_sweep) scenario.same_order = std::max({scenario.same_order, pass.same_order, 1U});
+  if (is_sweep) scenario.same_order = std::max(scenario.same_order, pass.same_order);
   scenario.duration = Pacing::longest_phase(pass, scenario.passes);
   // Preemptions make a pass several times as slow, and the other seeds have them.
   KindProfile& preemptions = scenario.profile.of(FaultKind::preempt);

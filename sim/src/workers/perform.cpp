@@ -61,11 +61,30 @@ class Performance {
     }
     if (wants.explanation)
       try_real_file_systems(result, {subject_.world, scenario_}, &hooks_.watch);
+    if (wants.explanation) finish_passes(result);
     if (evidence_) reply_.remarks = evidence_->save(std::move(recording_), result);
     return std::move(reply_);
   }
 
  private:
+  // One careless test would otherwise keep all seeds of a sweep from their later passes. The seed
+  // runs again as it would if its failures were known.
+  void finish_passes(RunResult& failed) {
+    if (!failed.violation || !failed.violation->failure.suite.has_passes_left ||
+        subject_.campaign == nullptr || subject_.campaign->failures_max == 1)
+      return;
+    hooks_.watch.begin();
+    RunTotals all =
+        run_once(subject_.world, scenario_, request_.seed,
+                 {.watcher = &hooks_.watch, .until = RunEnd::final_plan, .only_counts_cases = true},
+                 nullptr)
+            .totals;
+    for (RunTotals::Case& each : all.cases)
+      each.failed_runs = std::min<std::uint64_t>(each.failed_runs, 1);
+    failed.totals.cases = std::move(all.cases);
+    failed.totals.sweeps = std::move(all.sweeps);
+  }
+
   void observe() {
     const Observations& wants = request_.wants;
     hooks_.watch.begin_unwatched();  // decoding is slow

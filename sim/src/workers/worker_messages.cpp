@@ -324,6 +324,7 @@ void pass_failure(auto& way, auto& failure) {
   way(failure.blamed);
   pass_as_number(way, failure.suite.passes);
   pass_as_number(way, failure.suite.same_order);
+  way(failure.suite.has_passes_left);
   size_of(way, failure.suite.faults);
   for (auto& lines : failure.suite.faults) pass_texts(way, lines);
   if (has_value(way, failure.process)) pass_as_number(way, *failure.process);

@@ -80,6 +80,7 @@ struct Failure {
   struct Suite {
     std::uint32_t passes = 0;      // that began during the faults
     std::uint32_t same_order = 0;  // for `Scenario`, so that a pass has the measured order
+    bool has_passes_left = false;  // a case has failed, and so has kept a sweep from going on
     // The hits of a sweep near the failure, the most likely first. Each has the lines of its faults
     // for a pass without any others.
     std::vector<std::vector<std::string>> faults = {};
