@@ -1,8 +1,12 @@
 #include "case_edges.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
+#include <ranges>
+#include <set>
 
+#include "faults/stable_sort.hpp"
 #include "faults/suite_pass.hpp"
 
 namespace piccolo::programs {
@@ -10,16 +14,115 @@ namespace {
 
 using piccolo::detail::paced_latency;
 
-// The middle of the wait of a request is further from the neighbouring cases than its start is.
-std::vector<std::uint32_t> starts_by_time(std::span<const SuiteRequest> pass,
-                                          std::span<const TimeSpan> spans) {
-  std::vector<std::uint32_t> starts;
-  std::uint32_t next = 0;
-  for (const TimeSpan span : spans) {
-    while (next < pass.size() && pass[next].at + paced_latency < span.from) ++next;
-    starts.push_back(next);
+constexpr Duration round_trip = 2 * paced_latency;
+
+// What the first requests of cases can have in common.
+std::uint64_t opening_of(const SuiteRequest& request) noexcept {
+  return request.marks.shape + (request.position == 0 ? 1U : 0U);
+}
+
+// Finds the first request of each case by the times of the cases. Their rounding errors add up, but
+// only slowly. So the starts should all be about equally far from their estimates as the previous
+// one is, and should fall on requests with the same opening.
+class TimedStarts {
+ public:
+  struct Fit {
+    std::vector<std::uint32_t> starts;
+    Duration cost{0};
+  };
+
+  TimedStarts(std::span<const SuiteRequest> pass, std::span<const TimeSpan> spans, Duration error)
+      : pass_(pass),
+        spans_(spans),
+        reach_(static_cast<std::uint32_t>(
+            std::min<std::int64_t>((error + round_trip - Duration(1)) / round_trip, reach_max))) {}
+
+  Fit fit(std::uint64_t opening) const {
+    std::vector<std::vector<Choice>> by_case{{Choice()}};
+    for (const TimeSpan span : spans_)
+      by_case.push_back(choices(by_case.back(), span.from, opening));
+    const Choice* choice = &*std::ranges::min_element(by_case.back(), {}, &Choice::cost);
+    Fit made{std::vector<std::uint32_t>(spans_.size()), choice->cost};
+    for (std::size_t at = spans_.size(); at-- > 0; choice = &by_case[at][choice->previous])
+      made.starts[at] = choice->request;
+    return made;
   }
-  return starts;
+
+ private:
+  static constexpr std::int64_t reach_max = 12;
+  struct Choice {
+    std::uint32_t request = 0;
+    Duration drift{0};  // from the estimate
+    Duration cost{0};
+    std::size_t previous = 0;
+  };
+
+  // The middle of the wait of a request is further from the neighbouring cases than its start is.
+  std::uint32_t request_at(TimePoint time) const {
+    const auto found = std::ranges::lower_bound(pass_, time - paced_latency, {}, &SuiteRequest::at);
+    return static_cast<std::uint32_t>(found - pass_.begin());
+  }
+
+  std::vector<Choice> choices(const std::vector<Choice>& before, TimePoint estimate,
+                              std::uint64_t opening) const {
+    constexpr Duration of_other_opening = 2 * round_trip;
+    constexpr int drift_divisor = 8;
+    const Choice& best = *std::ranges::min_element(before, {}, &Choice::cost);
+    const std::uint32_t middle = std::max(request_at(estimate + best.drift), best.request);
+    std::vector<Choice> made;
+    for (std::uint32_t request = middle - std::min(middle, reach_);
+         request <= std::min<std::size_t>(middle + reach_, pass_.size()); ++request) {
+      const bool is_end = request == pass_.size();
+      const TimePoint latest = is_end ? TimePoint::max() : pass_[request].at;
+      const TimePoint earliest =
+          request == 0 ? TimePoint() : std::min(pass_[request - 1].at + round_trip, latest);
+      std::optional<Choice> cheapest;
+      for (std::size_t at = 0; at < before.size() && before[at].request <= request; ++at) {
+        const Duration drift = std::clamp(estimate + before[at].drift, earliest, latest) - estimate;
+        const bool opens = is_end || opening_of(pass_[request]) == opening;
+        const Duration cost = before[at].cost + std::chrono::abs(drift - before[at].drift) +
+                              std::chrono::abs(drift) / drift_divisor +
+                              (opens ? Duration(0) : of_other_opening);
+        if (!cheapest || cost < cheapest->cost) cheapest = {request, drift, cost, at};
+      }
+      if (cheapest) made.push_back(*cheapest);
+    }
+    return made;
+  }
+
+  std::span<const SuiteRequest> pass_;
+  std::span<const TimeSpan> spans_;
+  std::uint32_t reach_;  // in requests
+};
+
+// It has edges if most of the cases that make requests begin alike.
+CaseEdges edges_by_time(std::span<const SuiteRequest> pass, std::span<const TimeSpan> spans,
+                        Duration error) {
+  constexpr std::size_t openings_max = 12;
+  std::map<std::uint64_t, std::int64_t> counts;
+  for (const SuiteRequest& each : pass) ++counts[opening_of(each)];
+  const auto likely = stably_sorted(
+      std::vector<std::pair<std::uint64_t, std::int64_t>>(counts.begin(), counts.end()),
+      [&spans](const auto& each) {
+        return 2 * std::max<std::int64_t>(std::ssize(spans) - each.second, 0) +
+               std::max<std::int64_t>(each.second - std::ssize(spans), 0) / 2;
+      });
+  const TimedStarts timed(pass, spans, error);
+  TimedStarts::Fit best = timed.fit(0);
+  std::uint64_t opening = 0;
+  for (const auto& [tried, count] : likely | std::views::take(openings_max)) {
+    TimedStarts::Fit fit = timed.fit(tried);
+    if (fit.cost >= best.cost) continue;
+    best = std::move(fit);
+    opening = tried;
+  }
+  CaseEdges made{std::move(best.starts), {}};
+  std::set<std::uint32_t> distinct(made.starts.begin(), made.starts.end());
+  distinct.erase(static_cast<std::uint32_t>(pass.size()));
+  std::ranges::copy_if(distinct, std::back_inserter(made.edges),
+                       [&](std::uint32_t each) { return opening_of(pass[each]) == opening; });
+  if (4 * made.edges.size() < 3 * distinct.size() || made.edges.size() < 2) made.edges.clear();
+  return made;
 }
 
 // Each case has the same number of these requests, after the first `surplus` of them.
@@ -62,13 +165,13 @@ CaseEdges find_case_edges(std::span<const SuiteRequest> pass, std::span<const Ti
     candidates[pass[at].marks.shape].push_back(at);
     if (pass[at].position == 0) candidates[new_connection].push_back(at);
   }
-  const std::vector<std::uint32_t> estimate = starts_by_time(pass, spans);
+  CaseEdges best = error ? edges_by_time(pass, spans, *error) : CaseEdges();
+  const std::vector<std::uint32_t> estimate = best.starts;
   std::uint64_t least = UINT64_MAX;
   if (error) {
-    const auto requests = static_cast<std::uint64_t>(*error / (2 * paced_latency));
+    const auto requests = static_cast<std::uint64_t>(*error / round_trip);
     least = std::min<std::uint64_t>(requests * cases + cases / 2, 2 * pass.size()) + 1;
   }
-  CaseEdges best{error ? estimate : std::vector<std::uint32_t>(), {}};
   for (const auto& [shape, places] : candidates) {
     if (places.size() < cases || places.size() % cases > surplus_max) continue;
     for (std::size_t surplus = 0; surplus <= places.size() % cases; ++surplus) {

@@ -1,6 +1,7 @@
 #include "seed_targets.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace piccolo::programs {
 
@@ -42,6 +43,7 @@ void SeedTargets::end_pass(std::span<const std::uint32_t> faulted, std::span<con
   achieved_ += std::erase_if(
       left_, [hits](const Left& each) { return std::ranges::count(hits, each.target) > 0; });
   first_part_ = 0;
+  std::optional<std::uint32_t> suspect;  // the last fault before the previous miss
   for (const Target target : aimed_) {
     const auto missed = std::ranges::find(left_, target, &Left::target);
     if (missed == left_.end()) continue;
@@ -51,7 +53,8 @@ void SeedTargets::end_pass(std::span<const std::uint32_t> faulted, std::span<con
     }
     const bool is_ordered = target.request < sweep_->ordered;
     const bool was_cut_off = before && is_ordered && part_of(target) > reached;
-    if (before && is_ordered && std::ranges::count(faulted, target.request) == 0)
+    // A single miss can also mean that two parts share a case.
+    if (before && is_ordered && (std::exchange(suspect, before) == before || was_cut_off))
       harmful_.insert(sweep_->context_of(*before));
     if (was_cut_off && first_part_ == 0) first_part_ = part_of(target);
     // If no fault has come before it, this seed cannot reach it at all.

@@ -270,7 +270,7 @@ void FaultSchedule::begin(Entry& entry, TimePoint until) {
     const FaultCounts before = world_.fault_counts();
     Injected injected = resolver_ == nullptr ? rules_of(part.kind).inject(world_, part)
                                              : resolver_->inject(world_, part);
-    entry.injected.push_back(std::move(injected));
+    if (!hits_stream_of_step(part)) entry.injected.push_back(std::move(injected));
     count_injections(part.kind, before);
   }
 }
