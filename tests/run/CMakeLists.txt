@@ -23,7 +23,7 @@ endforeach()
 foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
     proof schedules processes start_order service_checks follow defaults inputs bundle regression recreate compose cache requests
     attempts controls date log_lines compose_setup secrets full_disk starts operations log_checks everyday no_tables promises families
-    paced exits lost_hosts suites suite_reports checks_campaigns processes_campaigns coverage)
+    paced sweep exits lost_hosts suites suite_reports checks_campaigns processes_campaigns coverage)
   add_test(NAME "run:${name}"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
   set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15

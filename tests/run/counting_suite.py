@@ -74,6 +74,11 @@ def careless(client, key):
             raise AssertionError("something went wrong") from None
 
 
+def fatal(client, key):
+    """After its outage, the runner skips all other cases."""
+    slow(client, key)
+
+
 def hanging(client, key):
     try:
         plain(client, key)
@@ -92,6 +97,8 @@ def main():
         except AssertionError as error:
             failure = f'<failure message="{error}"/>'
         xml += f'<testcase name="{kind}{number}" time="{time.time() - began:.3f}">{failure}</testcase>'
+        if failure and kind == "fatal":
+            break
     with open("junit.xml", "w", encoding="utf-8") as file:
         file.write(f"<testsuite>{xml}</testsuite>")
     sys.exit("a case has failed" if "<failure" in xml else 0)

@@ -15,6 +15,11 @@ def seeds(last):
     return ["--seeds", f"1..{last}", "--shard", "none", "--check-determinism", "none"]
 
 
+def paced(*words):
+    """Both of these seeds are paced."""
+    return ["--seeds", "15..16", "--shard", "none", "--check-determinism", "none", *words]
+
+
 class SuiteTest(RunTest):
     def describe(self, cases, top="", node="trusted = true", client='results = "junit.xml"\noutages = ["^outage"]'):
         self.write("suite.py", SUITE.read_text())
@@ -29,8 +34,9 @@ class SuiteTest(RunTest):
 class Pacing(SuiteTest):
     def test_a_late_case_fails_replays_and_shrinks_to_one_fault(self):
         self.describe(PLAIN * 24 + ["retrying"] + PLAIN * 5)
-        failure = self.result(1, [*seeds(9), "--max-failures", "1"])["failures"][0]["examples"][0]
-        self.assertEqual((failure["invariant"], failure["theme"]), ("retrying25", "paced"))
+        examples = self.result(1, seeds(16))["failures"][0]["examples"]
+        failure = next(each for each in examples if each["theme"] == "paced")
+        self.assertEqual(failure["invariant"], "retrying25")
         self.assertLess(len(failure["replay"].partition(" replay ")[2]), 30)
         seed = str(failure["seed"])
         self.assertEqual(self.result(1, ["replay", seed])["trace_hash"], failure["trace_hash"])
@@ -42,11 +48,11 @@ class Pacing(SuiteTest):
 
     def test_the_faults_outlast_a_suite_of_minutes(self):
         self.describe(["slow"] * 30 + ["retrying"] * 10)
-        self.expect(1, [*seeds(9), "--max-failures", "1", "--verbose"], "counted twice", "theme: paced")
+        self.expect(1, paced("--verbose"), "counted twice", "theme: paced")
 
     def test_an_outage_can_exhaust_a_retry_loop(self):
         self.describe(PLAIN * 10 + ["exhausted"] * 10)
-        self.expect(1, [*seeds(9), "--max-failures", "1", "--faults", "hup", "--verbose"], "a write is missing", "theme: paced")
+        self.expect(1, paced("--faults", "hup", "--verbose"), "a write is missing", "theme: paced")
 
     def test_a_suite_that_hangs_fails_soon(self):
         self.describe(["hanging"] * 20)
@@ -55,7 +61,7 @@ class Pacing(SuiteTest):
 
     def test_the_kinds_of_faults(self):
         self.describe(PLAIN * 30, node="trusted = true\ndurable = true")
-        log = "".join(self.log(seed) for seed in (1, 3, 5))
+        log = "".join(self.log(seed) for seed in (2, 6, 9))
         for line in (r"hang up \(RST\) before a message db -> tests", r"hang up \(FIN\) before a message tests -> db",
                      "hold tests -> db", "hold db -> tests", "stop db, restart in"):
             self.assertRegex(log, f"fault: {line}.* request of db")
@@ -63,23 +69,28 @@ class Pacing(SuiteTest):
 
     def test_the_choices_of_the_user_win(self):
         self.describe(PLAIN * 30)
-        self.assertNotIn("stop db", "".join(self.log(seed) for seed in (1, 3, 5)))
-        only_holds = self.log(1, "--faults", "hold")
+        self.assertNotIn("stop db", "".join(self.log(seed) for seed in (2, 6, 9)))
+        only_holds = self.log(2, "--faults", "hold")
         self.assertIn("theme: paced", only_holds)
         self.assertEqual(set(re.findall(r"fault: (\w+).* request of db", only_holds)), {"hold", "ended"})
-        self.assertLessEqual(self.result(0, ["replay", "1", "--faults-max", "hup=2"])["faults"]["hup"]["injected"], 2)
+        self.assertLessEqual(self.result(0, ["replay", "2", "--faults-max", "hup=2"])["faults"]["hup"]["injected"], 2)
         self.describe(PLAIN)
-        self.assertIn("theme: paced", self.log(1))
+        self.assertIn("theme: paced", self.log(2))
         for words in (["--duration", "2s"], ["--fault", "1s isolate db for 1s"], ["--faults", "pause"]):
             with self.subTest(words):
-                self.assertNotIn("paced", self.log(1, *words))
-        self.assertNotIn("paced", self.log(2))
+                self.assertNotIn("paced", self.log(2, *words))
+        self.assertNotIn("paced", self.log(3))
 
     def test_other_clients_are_not_paced(self):
         self.describe(PLAIN, client="")
-        self.assertNotIn("paced", self.log(1))
+        self.assertNotIn("paced", self.log(2))
         self.describe(PLAIN, client="outages = ['.']")
-        self.assertIn("theme: paced", self.log(1))
+        self.assertIn("theme: paced", self.log(2))
+
+    def test_a_pass_that_ends_early_does_not_use_up_the_seed(self):
+        self.describe(["slow"] + ["fatal"] * 20)
+        attempts = self.result(0, ["replay", "2"])["attempts"]
+        self.assertGreater(next(each["disturbed"] for each in attempts if each["command"] == "tests"), 4)
 
     def test_passes_end_the_fault_phase(self):
         self.describe(PLAIN, top='duration = "10m"\npasses = 3')

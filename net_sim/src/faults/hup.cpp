@@ -92,7 +92,11 @@ std::string detail::FaultEffects::remark_on_connection(const World& world, const
 }
 
 void detail::FaultEffects::hang_up_connection(World& world, const Hup& fault) {
-  hang_up_victim(named_connection(fault, *world.impl_), fault.how);
+  Connection* const victim = named_connection(fault, *world.impl_);
+  if (victim == nullptr) return;
+  hang_up_victim(victim, fault.how);
+  // The first request of a stream is sent before the handshake has ended at the server.
+  if (victim->server.state() == TcpEnd::State::syn_received) victim->server.drop_half_open();
 }
 
 void Hup::apply(WorldImpl& world) const { hang_up_victim(victim_of(*this, world), how); }

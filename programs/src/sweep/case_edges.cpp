@@ -16,9 +16,19 @@ using piccolo::detail::paced_latency;
 
 constexpr Duration round_trip = 2 * paced_latency;
 
+// A new connection and a new key are likely at the beginning of a case.
+std::uint64_t freshness_of(const SuiteRequest& request) noexcept {
+  return (request.position == 0 ? 1U : 0U) + (request.marks.has_new_text ? 2U : 0U);
+}
+
 // What the first requests of cases can have in common.
 std::uint64_t opening_of(const SuiteRequest& request) noexcept {
-  return request.marks.shape + (request.position == 0 ? 1U : 0U);
+  return request.marks.shape + freshness_of(request);
+}
+
+Duration cost_of_start(const SuiteRequest& request, std::uint64_t opening) noexcept {
+  if (opening_of(request) == opening) return Duration(0);
+  return freshness_of(request) != 0 ? round_trip : 2 * round_trip;
 }
 
 // Finds the first request of each case by the times of the cases. Their rounding errors add up, but
@@ -65,8 +75,7 @@ class TimedStarts {
 
   std::vector<Choice> choices(const std::vector<Choice>& before, TimePoint estimate,
                               std::uint64_t opening) const {
-    constexpr Duration of_other_opening = 2 * round_trip;
-    constexpr int drift_divisor = 8;
+    constexpr int drift_divisor = 4;
     const Choice& best = *std::ranges::min_element(before, {}, &Choice::cost);
     const std::uint32_t middle = std::max(request_at(estimate + best.drift), best.request);
     std::vector<Choice> made;
@@ -79,10 +88,9 @@ class TimedStarts {
       std::optional<Choice> cheapest;
       for (std::size_t at = 0; at < before.size() && before[at].request <= request; ++at) {
         const Duration drift = std::clamp(estimate + before[at].drift, earliest, latest) - estimate;
-        const bool opens = is_end || opening_of(pass_[request]) == opening;
         const Duration cost = before[at].cost + std::chrono::abs(drift - before[at].drift) +
                               std::chrono::abs(drift) / drift_divisor +
-                              (opens ? Duration(0) : of_other_opening);
+                              (is_end ? Duration(0) : cost_of_start(pass_[request], opening));
         if (!cheapest || cost < cheapest->cost) cheapest = {request, drift, cost, at};
       }
       if (cheapest) made.push_back(*cheapest);
@@ -100,7 +108,11 @@ CaseEdges edges_by_time(std::span<const SuiteRequest> pass, std::span<const Time
                         Duration error) {
   constexpr std::size_t openings_max = 12;
   std::map<std::uint64_t, std::int64_t> counts;
-  for (const SuiteRequest& each : pass) ++counts[opening_of(each)];
+  std::set<std::uint64_t> fresh;
+  for (const SuiteRequest& each : pass) {
+    ++counts[opening_of(each)];
+    if (freshness_of(each) != 0) fresh.insert(opening_of(each));
+  }
   const auto likely = stably_sorted(
       std::vector<std::pair<std::uint64_t, std::int64_t>>(counts.begin(), counts.end()),
       [&spans](const auto& each) {
@@ -112,6 +124,7 @@ CaseEdges edges_by_time(std::span<const SuiteRequest> pass, std::span<const Time
   std::uint64_t opening = 0;
   for (const auto& [tried, count] : likely | std::views::take(openings_max)) {
     TimedStarts::Fit fit = timed.fit(tried);
+    if (!fresh.contains(tried)) fit.cost += std::ssize(spans) * round_trip / 2;
     if (fit.cost >= best.cost) continue;
     best = std::move(fit);
     opening = tried;
@@ -150,6 +163,18 @@ std::uint64_t distance_between(const std::vector<std::uint32_t>& one,
   return sum;
 }
 
+// A fixture often has several requests, and the times can be wrong by one. The edge is the one that
+// leaves no request before the first case, or after the last one.
+std::uint64_t cost_of_leftovers(std::span<const SuiteRequest> pass, const CaseEdges& made,
+                                bool ends_case) {
+  constexpr std::ptrdiff_t counted_max = 2;
+  const auto leftovers =
+      ends_case ? pass.subspan(made.edges.back() + 1) : pass.first(made.starts.front());
+  const auto count = std::ranges::count_if(
+      leftovers, [](const SuiteRequest& each) { return !each.marks.is_handshake; });
+  return static_cast<std::uint64_t>(std::min(count, counted_max)) * made.starts.size() * 5 / 4;
+}
+
 }  // namespace
 
 // Many requests can come equally often in each case, so the one that agrees best with the times
@@ -167,21 +192,20 @@ CaseEdges find_case_edges(std::span<const SuiteRequest> pass, std::span<const Ti
   }
   CaseEdges best = error ? edges_by_time(pass, spans, *error) : CaseEdges();
   const std::vector<std::uint32_t> estimate = best.starts;
+  const auto requests = static_cast<std::uint64_t>(error.value_or(Duration(0)) / round_trip) + 1;
+  const std::uint64_t distance_max = std::min<std::uint64_t>(requests * cases, 2 * pass.size());
   std::uint64_t least = UINT64_MAX;
-  if (error) {
-    const auto requests = static_cast<std::uint64_t>(*error / round_trip);
-    least = std::min<std::uint64_t>(requests * cases + cases / 2, 2 * pass.size()) + 1;
-  }
   for (const auto& [shape, places] : candidates) {
     if (places.size() < cases || places.size() % cases > surplus_max) continue;
     for (std::size_t surplus = 0; surplus <= places.size() % cases; ++surplus) {
       for (const bool ends_case : {false, true}) {
         if (ends_case && (shape == new_connection || !error)) continue;
         CaseEdges made = edges_at(places, cases, surplus, ends_case);
-        const std::uint64_t distance =
-            error ? distance_between(made.starts, estimate) : made.starts.front();
-        if (distance >= least) continue;
-        least = distance;
+        const std::uint64_t distance = error ? distance_between(made.starts, estimate) : 0;
+        const std::uint64_t cost =
+            error ? distance + cost_of_leftovers(pass, made, ends_case) : made.starts.front();
+        if (distance > distance_max || cost >= least) continue;
+        least = cost;
         best = std::move(made);
       }
     }

@@ -12,8 +12,8 @@ namespace {
 // The less likely something is, the more it costs. After a fault, the most likely thing is that the
 // next case begins.
 constexpr struct {
-  int other_shape = 4, other_text = 2, other_rest = 1;
-  int extra = 5, extra_after_fault = 3, retry = 1, handshake = 1;
+  int other_shape = 4, other_text = 3, other_rest = 1;
+  int extra = 5, extra_after_fault = 4, retry = 1, handshake = 1;
   int goes_on = 1, clean_up = 2, skip = 3;
   int skipped_case = 2, skipped_cases_max = 8, middle_of_case = 2;
   int hopeless = 30;  // more than the best path

@@ -28,7 +28,8 @@ struct SuiteSeed {
 
  private:
   static constexpr std::uint64_t rotation(std::uint64_t number) noexcept {
-    return scale_to(number * golden_gamma, kinds);
+    constexpr std::uint64_t salt = 31'111;  // it shares 100 seeds well among up to 13 shards
+    return mix64(number * salt) % kinds;
   }
 };
 

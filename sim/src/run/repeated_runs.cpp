@@ -19,11 +19,13 @@ RunControl unwatched(const RunControl& control) {
   return {nullptr, control.until, control.notes_moments};
 }
 
-// Searches that use checkpoints only want the failure, so they need no run for a warning.
+// Searches that use checkpoints or end early only want the failure, so they need no run for a
+// warning.
 RunResult run_with_outages(const WorldDescription& world, const Scenario& scenario,
                            std::uint64_t seed, const RunControl& control) {
   const bool is_promised = promises_to_reconnect(scenario);
-  if (control.until != RunEnd::shutdown || (control.on_pause && !is_promised))
+  const bool wants_warnings = control.until == RunEnd::shutdown && !control.on_pause;
+  if (control.until < RunEnd::recovery || (!is_promised && !wants_warnings))
     return run_once(world, scenario, seed, control, nullptr);
   const auto run = [&](piccolo::detail::LastingOutage& outage, bool is_shown) {
     return run_once(world, scenario, seed, is_shown ? without_pauses(control) : unwatched(control),
