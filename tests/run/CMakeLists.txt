@@ -46,7 +46,7 @@ foreach(program checkpoint_subject debug_server debug_server_without_pie)
 endforeach()
 
 piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp junit_test.cpp
-  bundle_index_test.cpp compose_reader_test.cpp ../images/image_parsers_test.cpp ../images/any_image.cpp
+  sweep_parts_test.cpp bundle_index_test.cpp compose_reader_test.cpp ../images/image_parsers_test.cpp ../images/any_image.cpp
   LIBRARIES piccolo::bundle piccolo::compose)
 target_compile_definitions(run_tests PRIVATE PICCOLO_COMPOSE_SAMPLE="${CMAKE_CURRENT_SOURCE_DIR}/compose_corpus/shop"
   PICCOLO_JUNIT_SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}/junit_samples")

@@ -108,7 +108,7 @@ class Progress(SweepTest):
             self.expect(code, ["merge", "1", "2"], "sweep of `tests`: " + ("of 13 requests" if code else "complete"))
 
     def test_each_shard_gets_each_kind_of_seed(self):
-        self.describe("", ["careless"], top="passes = 1")
+        self.describe("", ["careless"] * 9, top="passes = 1")
         for shard in range(1, 9):
             self.expect(1, ["--seeds", "1..48", "--shard", f"{shard}/8", "--check-determinism", "none", "--jsonl", "log"])
             self.assertLessEqual({"sweep", "paced"}, set(re.findall(r'"theme": ?"(\w+)"', Path("log").read_text())), shard)
@@ -133,6 +133,16 @@ class Progress(SweepTest):
     def test_repeated_random_bytes_cause_no_false_alarm(self):
         self.describe("shuffled", ["counting"] * 6)
         self.finish()
+        other = '\n[client.other]\nrun = "python3 -IS suite.py -- counting counting"\nmust_succeed = true\n'
+        self.describe("shuffled fixed-keys", MIXED, keys=KEYS + other + KEYS)
+        self.assertEqual([each["complete"] for each in self.result(0, FINISH)["sweeps"]], [True, True])
+
+    def test_handshakes_and_short_connections_are_swept_too(self):
+        for traits, cases, requests in (("handshake", ["plain"] * 4, 13), ("handshake retries", MIXED, 14),
+                                        ("one-shot fixed-keys", ["rounds"] * 7, 50)):
+            with self.subTest(traits):
+                self.describe(traits, cases)
+                self.assertEqual(self.finish()["requests"], requests)
 
 
 class Recovery(SweepTest):
@@ -154,6 +164,11 @@ class Recovery(SweepTest):
             with self.subTest(traits):
                 self.assertNotIn("recover", self.run_with(traits, 0))
                 self.run_with(traits, 0, KEYS + "\nreconnects = true")
+
+    def test_a_pool_that_recovers_after_some_calls_is_neither(self):
+        self.describe("slow pool", ["plain"] * 8, keys=KEYS + "\nreconnects = true")
+        fault = "hang up (RST) on that stream tests <-> db at the 2nd call of tests"
+        self.expect(0, ["replay", "1", "--duration", "1s", "--fault", fault], "outage: not connected")
 
     def test_the_promise_needs_results_and_outages(self):
         self.describe("", MIXED, keys="reconnects = true")

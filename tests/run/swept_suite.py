@@ -18,6 +18,7 @@ class Client:
     def __init__(self):
         self.link = None
         self.closed_until = 0
+        self.stale = 0
         self.case, self.number = "", 0
 
     def send(self, words):
@@ -30,7 +31,8 @@ class Client:
         return reply.strip().decode()
 
     def try_once(self, words):
-        if time.time() < self.closed_until:
+        self.stale = max(self.stale - 1, 0)
+        if time.time() < self.closed_until or self.stale:
             raise ConnectionError("not connected")
         try:
             if not self.link:
@@ -38,9 +40,14 @@ class Client:
                 self.link.connect(("db", 6379))
                 if "handshake" in TRAITS:
                     self.send(["SELECT", "1"])
-            return self.send(words)
+            reply = self.send(words)
+            if "one-shot" in TRAITS:
+                self.link.close()
+                self.link = None
+            return reply
         except OSError:
             self.link = None
+            self.stale = 5 if "pool" in TRAITS else 0
             self.closed_until = time.time() + (10**9 if "stays-closed" in TRAITS else 5 if "breaker" in TRAITS else 0)
             if self.case:
                 print("lost", self.case, self.number, flush=True)
@@ -69,6 +76,12 @@ def varied(client, key):
 def counting(client, key):
     """It relies on a key that no earlier pass has used."""
     assert client.ask("INCR", key) == ":1", "the key is old"
+
+
+def rounds(client, key):
+    for _ in range(3 + int(key[-1]) % 2):
+        client.ask("SET", key, "1")
+        client.ask("STRLEN", key)
 
 
 def offline(_client, _key):

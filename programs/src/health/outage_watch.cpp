@@ -106,8 +106,11 @@ void OutageWatch::suspect(const Pass& pass) {
   const auto is_untouched = [&](const Case& each) {
     return !each.is_disturbed && !is_during_fault(pass, each);
   };
+  // If a later case works, the client has recovered, for example when its pool was used up.
+  const auto works = [](const Case& each) { return each.outage == nullptr && each.has_traffic; };
   std::span<const Case> longest;
-  for (auto first = pass.cases.begin(); first != pass.cases.end();) {
+  for (auto first = std::find_if(pass.cases.rbegin(), pass.cases.rend(), works).base();
+       first != pass.cases.end();) {
     first = std::find_if(first, pass.cases.end(), has_failed);
     const auto end = std::find_if_not(first, pass.cases.end(), has_failed);
     if (first == end) break;

@@ -21,6 +21,7 @@ class OutageWatch {
     Duration time{0};                    // as its runner has measured it
     const FailedCase* outage = nullptr;  // null unless it has failed with such a message
     bool is_disturbed = false;           // a fault has hit one of its requests
+    bool has_traffic = false;
   };
   struct Pass {
     const RunProcesses::Client& client;

@@ -265,9 +265,10 @@ void SuitePasses::watch_outages(const Suite& suite, std::span<const JunitFile::C
     const PlacedCase& placed = suite.results.cases[at];
     const TimeSpan span = placed.span.value_or(TimeSpan());
     const auto failure = failures.find(placed.key);
-    watched.push_back({placed.key, span, cases[at].time,
-                       failure == failures.end() ? nullptr : failure->second,
-                       has_disturbed(span, moments, suite)});
+    const auto use = std::ranges::lower_bound(suite.traffic, span.from, {}, &NetworkUse::at);
+    watched.push_back(
+        {placed.key, span, cases[at].time, failure == failures.end() ? nullptr : failure->second,
+         has_disturbed(span, moments, suite), use != suite.traffic.end() && use->at < span.until});
   }
   const bool is_waiting = !suite.traffic.empty() && suite.traffic.back().is_sent;
   outages_.pass_ended({*suite.client, suite.starts, suite.began, watched, moments, is_waiting});

@@ -14,8 +14,6 @@ namespace {
 
 using piccolo::detail::paced_latency;
 
-constexpr Duration round_trip = 2 * paced_latency;
-
 // A new connection and a new key are likely at the beginning of a case.
 std::uint64_t freshness_of(const SuiteRequest& request) noexcept {
   return (request.position == 0 ? 1U : 0U) + (request.marks.has_new_text ? 2U : 0U);
@@ -155,11 +153,18 @@ CaseEdges edges_at(const std::vector<std::uint32_t>& places, std::size_t cases, 
   return made;
 }
 
-std::uint64_t distance_between(const std::vector<std::uint32_t>& one,
-                               const std::vector<std::uint32_t>& other) {
+// The sum for all cases but the first. Nothing if one of them is further from its estimate than
+// `most`.
+std::optional<std::uint64_t> distance_between(const std::vector<std::uint32_t>& starts,
+                                              const std::vector<std::uint32_t>& estimate,
+                                              std::uint64_t most) {
   std::uint64_t sum = 0;
-  for (std::size_t at = 1; at < one.size(); ++at)
-    sum += std::max(one[at], other[at]) - std::min(one[at], other[at]);
+  for (std::size_t at = 1; at < starts.size(); ++at) {
+    const std::uint32_t distance =
+        std::max(starts[at], estimate[at]) - std::min(starts[at], estimate[at]);
+    if (distance > most) return std::nullopt;
+    sum += distance;
+  }
   return sum;
 }
 
@@ -181,7 +186,8 @@ std::uint64_t cost_of_leftovers(std::span<const SuiteRequest> pass, const CaseEd
 // wins.
 CaseEdges find_case_edges(std::span<const SuiteRequest> pass, std::span<const TimeSpan> spans,
                           std::optional<Duration> error) {
-  constexpr std::size_t surplus_max = 2;  // in hooks of the whole suite
+  // Hooks of the whole suite can add such requests. With few cases, any count would fit then.
+  const std::size_t surplus_max = std::min<std::size_t>(spans.size() / 8, 2);
   constexpr std::uint64_t new_connection = 0;
   const std::size_t cases = spans.size();
   if (cases <= 1) return {std::vector<std::uint32_t>(cases, 0), {}};
@@ -192,8 +198,10 @@ CaseEdges find_case_edges(std::span<const SuiteRequest> pass, std::span<const Ti
   }
   CaseEdges best = error ? edges_by_time(pass, spans, *error) : CaseEdges();
   const std::vector<std::uint32_t> estimate = best.starts;
-  const auto requests = static_cast<std::uint64_t>(error.value_or(Duration(0)) / round_trip) + 1;
-  const std::uint64_t distance_max = std::min<std::uint64_t>(requests * cases, 2 * pass.size());
+  const std::uint64_t distance_max =
+      std::min<std::uint64_t>(static_cast<std::uint64_t>(error.value_or(Duration(0)) / round_trip),
+                              4 * pass.size() / cases) +
+      1;
   std::uint64_t least = UINT64_MAX;
   for (const auto& [shape, places] : candidates) {
     if (places.size() < cases || places.size() % cases > surplus_max) continue;
@@ -201,10 +209,11 @@ CaseEdges find_case_edges(std::span<const SuiteRequest> pass, std::span<const Ti
       for (const bool ends_case : {false, true}) {
         if (ends_case && (shape == new_connection || !error)) continue;
         CaseEdges made = edges_at(places, cases, surplus, ends_case);
-        const std::uint64_t distance = error ? distance_between(made.starts, estimate) : 0;
+        const auto distance = error ? distance_between(made.starts, estimate, distance_max) : 0;
+        if (!distance) continue;
         const std::uint64_t cost =
-            error ? distance + cost_of_leftovers(pass, made, ends_case) : made.starts.front();
-        if (distance > distance_max || cost >= least) continue;
+            error ? *distance + cost_of_leftovers(pass, made, ends_case) : made.starts.front();
+        if (cost >= least) continue;
         least = cost;
         best = std::move(made);
       }

@@ -13,7 +13,7 @@ namespace {
 // next case begins.
 constexpr struct {
   int other_shape = 4, other_text = 3, other_rest = 1;
-  int extra = 5, extra_after_fault = 4, retry = 1, handshake = 1;
+  int extra = 5, extra_after_fault = 4, retry = 1, reconnect = 1, handshake = 3;
   int goes_on = 1, clean_up = 2, skip = 3;
   int skipped_case = 2, skipped_cases_max = 8, middle_of_case = 2;
   int hopeless = 30;  // more than the best path
@@ -44,14 +44,15 @@ int PassFollower::cost_of_difference(const RequestMarks& marks, std::uint32_t re
 }
 
 int PassFollower::cost_of_extra(const Path& path, const RequestMarks& marks) const {
-  if (marks.is_handshake) return alignment_costs.handshake;
+  if (marks.is_handshake)
+    return path.is_disturbed() ? alignment_costs.reconnect : alignment_costs.handshake;
   if (!path.is_disturbed()) return alignment_costs.extra;
   return marks.text == hit_text_ ? alignment_costs.retry : alignment_costs.extra_after_fault;
 }
 
 int PassFollower::cost_of_jump(const Path& path, std::uint32_t to) const {
   const auto& costs = alignment_costs;
-  if (path.is_disturbed() && to == path.disturbed_until) return 0;
+  if (path.is_disturbed() && to == path.disturbed_until && to > 0) return 0;
   if (to == path.next) return path.is_at_fault ? costs.goes_on : 0;
   if (path.is_disturbed() && to < path.disturbed_until) return costs.clean_up;
   const std::uint32_t part = sweep_->requests[to].part;

@@ -4,17 +4,22 @@
 #include <map>
 #include <vector>
 
-#include "faults/suite_pass.hpp"
-
 namespace piccolo::programs {
 namespace {
 
-constexpr Duration round_trip = 2 * piccolo::detail::paced_latency;
+// How long after the reply to the first request the second one was sent. It is negative if both
+// were open at the same time.
+Duration time_between(const SuiteRequest& first, const SuiteRequest& second) {
+  return second.at - first.replied_at.value_or(first.at) - round_trip / 2;
+}
 
-// Whether the second request was sent as soon as the first one had its reply.
+bool overlap(const SuiteRequest& first, const SuiteRequest& second) {
+  return time_between(first, second) < -round_trip / 4;
+}
+
+// A new connection first needs a lookup and a handshake.
 bool is_sent_after(const SuiteRequest& first, const SuiteRequest& second) {
-  return first.replied_at && second.at - *first.replied_at < round_trip * 3 / 4 &&
-         second.at >= first.at;
+  return time_between(first, second) < (second.position == 0 ? 3 * round_trip : round_trip / 4);
 }
 
 // A poll comes at regular times, whatever other connections do. A loop of a test is regular too,
@@ -37,14 +42,15 @@ bool is_polling(std::span<const SuiteRequest> pass, const std::vector<std::size_
     const SuiteRequest& to = pass[places[at + 1]];
     bool is_shared = false;
     bool takes_turns = false;
+    bool is_concurrent = false;
     for (const SuiteRequest& each : pass.subspan(places[at] + 1, places[at + 1] - places[at] - 1)) {
       if (each.connection == from.connection || each.connection == to.connection) continue;
       is_shared = true;
       takes_turns |= is_sent_after(from, each) || is_sent_after(each, to);
+      is_concurrent |= overlap(from, each) || overlap(each, to);
     }
     shared += is_shared ? 1U : 0U;
-    // With a short period, any request is near a poll.
-    independent += is_shared && is_regular && (!takes_turns || period < 8 * round_trip) ? 1U : 0U;
+    independent += is_shared && is_regular && (is_concurrent || !takes_turns) ? 1U : 0U;
   }
   return period > round_trip * 5 / 4 && 100 * regular >= regular_percent * intervals.size() &&
          independent > 0 && 2 * independent >= shared;
@@ -93,7 +99,11 @@ std::set<std::uint64_t> find_polls(std::span<const SuiteRequest> pass, std::size
         is_polling(pass, places))
       shapes.insert(shape);
   }
-  return shapes;
+  // A suite does more than to poll.
+  const auto is_poll = [&shapes](const SuiteRequest& each) {
+    return shapes.contains(each.marks.shape);
+  };
+  return std::ranges::all_of(pass, is_poll) ? std::set<std::uint64_t>() : shapes;
 }
 
 }  // namespace piccolo::programs

@@ -9,13 +9,15 @@
 #include <string>
 #include <string_view>
 
-#include "faults/suite_sweep.hpp"
+#include "faults/suite_pass.hpp"
 #include "health/connections.hpp"
 
 namespace piccolo::programs {
 
 using piccolo::detail::RequestMarks;
 using piccolo::detail::SuiteSweep;
+
+inline constexpr Duration round_trip = 2 * piccolo::detail::paced_latency;  // of a measured pass
 
 // One write that begins a request. If it has several, as a pipeline does, they count as one.
 struct SuiteRequest {

@@ -38,6 +38,9 @@ void SuiteRequests::wrote(const StreamEnd& end, std::span<const std::byte> data)
   std::uint64_t& written = stream.offsets->written.at(std::to_underlying(end.role));
   std::vector<sim::traffic::Message> messages;
   stream.decoder->decode({end.role, written, as_text(data)}, messages);
+  if (end.role == Role::client &&
+      (messages.size() != 1 || !messages.front().text.starts_with("password ")))
+    listener_.wrote_bytes(stream.suite, as_text(data));
   end.role == Role::client ? caller_wrote(stream, end, data.size(), messages)
                            : server_wrote(stream, end);
   written += data.size();

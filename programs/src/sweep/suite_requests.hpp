@@ -32,6 +32,8 @@ class SuiteRequests final : public Observer {
     // The first write of the server after it has read that request. `reply` is its number.
     virtual void replies(ProcessId suite, std::uint64_t id, std::uint64_t reply,
                          const Write& write) = 0;
+    // Each write of a caller, except one that only proves a password.
+    virtual void wrote_bytes(ProcessId /*suite*/, std::string_view /*bytes*/) {}
 
    protected:
     ~Listener() = default;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "case_edges.hpp"
@@ -46,6 +47,7 @@ class PassDivider {
     sweep_.ordered = static_cast<std::uint32_t>(ordered_.size());
     if (!ordered_.empty() && !add_cases()) add_stretches();
     add_unordered();
+    remark_on_unanswered();
     bool has_target = false;
     for (std::uint32_t part = 0; part < sweep_.parts.size(); ++part) {
       std::uint32_t targets = 0;
@@ -109,6 +111,18 @@ class PassDivider {
                                               : "those run in parallel or have no times"));
     for (std::uint32_t first = 0; first < sweep_.ordered; first += length)
       sweep_.parts.push_back({{}, {}, false, first, std::min(first + length, sweep_.ordered)});
+  }
+
+  // The last request of a connection often only says goodbye.
+  void remark_on_unanswered() {
+    std::set<ConnectionId> later;
+    std::size_t count = 0;
+    for (const SuiteRequest& each : ordered_ | std::views::reverse) {
+      const bool is_goodbye = later.insert(each.connection).second && each.position > 0;
+      count += each.reply == 0 && !is_goodbye ? 1U : 0U;
+    }
+    if (count > 0)
+      remark(fmt::format("{} more requests get no reply, so they are not swept", count));
   }
 
   // Each kind has a part of its own, but all polls share one, so that they get few faults.

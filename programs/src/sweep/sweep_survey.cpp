@@ -1,22 +1,16 @@
 #include "sweep_survey.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "faults/tuning.hpp"
 #include "pass_follower.hpp"
+#include "piccolo/core/random.hpp"
 #include "sweep_parts.hpp"
 
 namespace piccolo::programs {
-namespace {
-
-std::set<std::uint64_t> texts_of(const std::vector<SuiteRequest>& requests) {
-  std::set<std::uint64_t> texts;
-  for (const SuiteRequest& each : requests) texts.insert(each.marks.text);
-  return texts;
-}
-
-}  // namespace
 
 SweepSurvey::SweepSurvey(sim::Simulation& simulation, const HealthFacts& facts,
                          const SuitePasses& passes)
@@ -56,6 +50,11 @@ void SweepSurvey::replies(ProcessId suite, std::uint64_t id, std::uint64_t reply
   found->replied_at = world_.now();
 }
 
+void SweepSurvey::wrote_bytes(ProcessId suite, std::string_view bytes) {
+  std::optional<Pass>& pass = suites_.at(suite).running;
+  if (pass && tries_same_order_) pass->writes.insert(site_hash(bytes));
+}
+
 void SweepSurvey::program_exited(ProcessId process, int code) {
   const auto found = suites_.find(process);
   if (found == suites_.end()) return;
@@ -88,12 +87,18 @@ SuiteSweep SweepSurvey::sweep_of(const Suite& suite, bool is_by_kind) {
   return sweep;
 }
 
-// A first pass can have more requests than later ones, for example to create tables.
+// A first pass can have more requests and cases than later ones, for example to create tables.
 bool SweepSurvey::keeps_order(const Suite& suite, const Pass& later) {
   constexpr std::uint64_t matched_percent = 80;
-  const auto key = &SuitePasses::PlacedCase::key;
-  if (!std::ranges::equal(suite.passes[0].results.cases, later.results.cases, {}, key, key))
-    return false;
+  const std::vector<SuitePasses::PlacedCase>& first = suite.passes[0].results.cases;
+  std::set<std::string_view> known;
+  for (const SuitePasses::PlacedCase& each : first) known.insert(each.key);
+  for (auto next = first.begin(); const SuitePasses::PlacedCase& each : later.results.cases) {
+    if (!known.contains(each.key)) continue;
+    next = std::ranges::find(next, first.end(), each.key, &SuitePasses::PlacedCase::key);
+    if (next == first.end()) return false;
+    ++next;
+  }
   if (!later.has_passed) return true;  // its requests say nothing
   const SuiteSweep sweep = sweep_of(suite, false);
   PassReader reader(sweep);
@@ -111,13 +116,37 @@ bool SweepSurvey::keeps_order(const Suite& suite, const Pass& later) {
 // If a suite makes its keys unique with random bytes, a pass with the same bytes would find the
 // data of an earlier one, which cannot happen on a real machine.
 bool SweepSurvey::repeats_names(const Suite& suite) {
-  const std::set<std::uint64_t> first = texts_of(suite.passes[0].requests);
-  const std::set<std::uint64_t> second = texts_of(suite.passes[1].requests);
-  return !suite.passes[2].has_passed ||
-         std::ranges::any_of(suite.passes[2].requests, [&](const SuiteRequest& each) {
-           return !each.is_readable ||
-                  (first.contains(each.marks.text) && !second.contains(each.marks.text));
-         });
+  const std::vector<Pass>& passes = suite.passes;
+  return !passes[2].has_passed || std::ranges::any_of(passes[2].writes, [&passes](auto each) {
+    return passes[0].writes.contains(each) && !passes[1].writes.contains(each);
+  });
+}
+
+// The summary must say what a complete sweep leaves out.
+void SweepSurvey::remark_on_gaps(piccolo::detail::SuitePass& pass) const {
+  if (pass.sweeps.empty()) return;
+  std::vector<std::string>& remarks = pass.sweeps.front().remarks;
+  std::uint64_t left_out = 0;
+  for (const piccolo::detail::SuitePass::Link& link : pass.links) {
+    const auto has_link = [&link](const SuiteSweep& each) {
+      return each.links.contains({link.caller, link.server});
+    };
+    if (link.caller != link.server && std::ranges::none_of(pass.sweeps, has_link))
+      left_out += link.requests;
+  }
+  if (left_out > 0) {
+    remarks.push_back(fmt::format(
+        "{} requests are not swept: those of other clients, of nodes that call each other, and of "
+        "all nodes if there are several suites",
+        left_out));
+  }
+  for (const auto& [process, suite] : suites_) {
+    if (std::ranges::count(pass.sweeps, process, &SuiteSweep::suite) == 0) {
+      remarks.push_back(fmt::format(
+          "`{}` is not swept: it fails without faults, or no node on another host answers it",
+          world_.process_name(process)));
+    }
+  }
 }
 
 std::optional<piccolo::detail::SuitePass> SweepSurvey::result() const {
@@ -134,12 +163,13 @@ std::optional<piccolo::detail::SuitePass> SweepSurvey::result() const {
     SuiteSweep sweep = sweep_of(suite, suite.is_shuffled && !is_restored);
     if (sweep.requests.empty()) continue;
     needs_same_bytes |= is_restored;
-    if (is_restored && repeats_names(suite)) {
+    // All suites would get the same bytes again, and only the shuffled ones are tried with them.
+    if (is_restored && (suites_.size() > 1 || repeats_names(suite))) {
       has_one_pass = true;
       sweep.remarks.emplace_back(
-          "each seed sweeps only one pass, because the suite uses random bytes both for the order "
-          "of "
-          "its cases and in its requests; with a fixed order, the sweep is faster");
+          "each seed sweeps only one pass, because the random bytes that keep the order of the "
+          "cases "
+          "could also repeat their keys; with a fixed order, the sweep is faster");
     }
     pass->sweeps.push_back(std::move(sweep));
   }
@@ -147,6 +177,7 @@ std::optional<piccolo::detail::SuitePass> SweepSurvey::result() const {
       std::clamp(tuned.calls_max / calls, tuned.passes_min, tuned.passes_max));
   const std::uint32_t passes = has_one_pass ? 1 : pass->affordable_passes;
   for (SuiteSweep& each : pass->sweeps) each.passes_max = passes;
+  remark_on_gaps(*pass);
   pass->same_order = needs_same_bytes ? passes : 0;
   return pass;
 }

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "faults/suite_pass.hpp"
@@ -28,6 +29,7 @@ class SweepSurvey final : public Observer, SuiteRequests::Listener {
   struct Pass {
     std::vector<SuiteRequest> requests = {};
     SuitePasses::Results results = {};
+    std::set<std::uint64_t> writes = {};  // their hashes; only if it tries `same_order`
     std::uint64_t calls = 0;
     bool has_passed = false;
   };
@@ -44,7 +46,9 @@ class SweepSurvey final : public Observer, SuiteRequests::Listener {
   void sends(ProcessId suite, SuiteRequest request, const SuiteRequests::Write& write) override;
   void replies(ProcessId suite, std::uint64_t id, std::uint64_t reply,
                const SuiteRequests::Write& write) override;
+  void wrote_bytes(ProcessId suite, std::string_view bytes) override;
 
+  void remark_on_gaps(piccolo::detail::SuitePass& pass) const;
   static SuiteSweep sweep_of(const Suite& suite, bool is_by_kind);
   static bool keeps_order(const Suite& suite, const Pass& later);
   static bool repeats_names(const Suite& suite);

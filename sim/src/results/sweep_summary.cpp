@@ -120,7 +120,12 @@ void add_sweep_shortfalls(const Report& report, std::vector<Shortfall>& to) {
   if (report.result.planned == 0 || report.result.failed > 0 ||
       (head.shard.count > 1 && !head.stands_alone))
     return;
-  if (head.finishes_sweep && sweeps.empty()) {
+  if (report.result.unfinished.seeds > 0 && (head.finishes_sweep || !sweeps.empty())) {
+    to.push_back({"the passes of a seed fit",
+                  "if the passes of the suite take too long for one seed, set `passes = 2` in "
+                  "piccolo.toml; `duration` would turn the sweep off"});
+  }
+  if (head.finishes_sweep && sweeps.empty() && report.result.totals.runs > 0) {
     to.push_back({"a suite is swept",
                   "--finish-sweep has nothing to sweep; that needs a client with `must_succeed` "
                   "and `results` or `outages` that calls a node, the fault `hup`, and neither "

@@ -1,0 +1,138 @@
+// Seeded properties of the parts of a sweep: the shapes of requests, the division of a pass, the
+// schedule, and the alignment of a pass with faults.
+
+#include "sweep/sweep_parts.hpp"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "faults/suite_seeds.hpp"
+#include "piccolo/core/random.hpp"
+#include "sweep/pass_follower.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+struct MadePass {
+  std::vector<SuiteRequest> requests;
+  SuitePasses::Results results;
+};
+
+std::string letters_of(std::uint64_t number) {
+  return {static_cast<char>('a' + number / 26), static_cast<char>('a' + number % 26)};
+}
+
+// Each case begins with the same fixture, and then sends a few requests with a key of its own.
+MadePass make_pass(Draws& draws) {
+  MadePass made;
+  made.results.error = std::chrono::milliseconds(1);
+  TimePoint now;
+  const auto send = [&](const std::string& text) {
+    const auto number = static_cast<std::uint32_t>(made.requests.size());
+    made.requests.push_back({number,
+                             1,
+                             {1, 0},
+                             1,
+                             number,
+                             now,
+                             marks_of_request({1, 0}, text, 1),
+                             true,
+                             number + 1,
+                             number + 1,
+                             now + round_trip / 2});
+    now += round_trip;
+  };
+  for (std::uint64_t each = 0, cases = draws.between(2, 30); each < cases; ++each) {
+    const TimePoint began = now;
+    send("FLUSHDB");
+    for (std::uint64_t at = 0, own = draws.between(1, 6); at < own; ++at)
+      send("COMMAND" + letters_of(at) + " " + letters_of(each));
+    made.results.cases.push_back({{}, {}, letters_of(each), TimeSpan{began, now}});
+  }
+  return made;
+}
+
+SuiteSweep sweep_of(const MadePass& pass) {
+  return divide_pass(pass.requests, pass.results, pass.requests, false);
+}
+
+TEST_CASE("sweep: the shape of any text has no short word with a digit, and is its own shape") {
+  constexpr std::string_view alphabet = "ab1 -:'\n\xff#";
+  for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+    Draws draws(seed);
+    std::string text;
+    for (std::uint64_t left = draws.below(30); left > 0; --left)
+      text += alphabet[draws.below(alphabet.size())];
+    const std::string shape = shape_of_request(text);
+    CAPTURE(text);
+    REQUIRE(!shape.contains('1'));
+    REQUIRE(shape_of_request(shape) == shape);
+  }
+  CHECK(shape_of_request("GET user:12:a-3f name") == "GET user:#:# name");
+}
+
+TEST_CASE("sweep: each round of seeds aims at each loss once, wherever it begins") {
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    Draws draws(seed);
+    const MadePass pass = make_pass(draws);
+    SuiteSweep sweep = sweep_of(pass);
+    sweep.passes_max = static_cast<std::uint32_t>(draws.between(1, 12));
+    sweep.make_schedule();
+    std::multiset<std::pair<std::uint32_t, detail::SweepFault>> aimed;
+    const std::uint64_t first = draws.below(1'000'000);
+    for (std::uint64_t at = first; at < first + sweep.seeds_per_round(); ++at) {
+      const SuiteSweep::Turn turn = sweep.turn(SuiteSweep::number_of(at));
+      REQUIRE(!turn.is_extra);
+      for (const SuiteSweep::Target each : turn.targets) aimed.emplace(each.request, each.fault);
+    }
+    CAPTURE(seed);
+    REQUIRE(aimed.size() == 2 * pass.requests.size());
+    REQUIRE(std::ranges::adjacent_find(aimed) == aimed.end());
+  }
+}
+
+TEST_CASE("sweep: some round begins with each target, and seeds map back to their kinds") {
+  for (std::size_t count = 1; count < 100; ++count) {
+    std::set<std::size_t> starts;
+    for (std::uint64_t round = 5; round < 5 + count; ++round)
+      starts.insert(SuiteSweep::start_in(round, 3, count));
+    REQUIRE(starts.size() == count);
+    REQUIRE(SuiteSeed::of(count * 977).seed() == count * 977);
+  }
+}
+
+TEST_CASE("sweep: the alignment names each request that was hit, after aborts and retries") {
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    Draws draws(seed);
+    const MadePass pass = make_pass(draws);
+    const SuiteSweep sweep = sweep_of(pass);
+    PassReader reader(sweep);
+    PassFollower follower(sweep);
+    std::vector<PassFollower::Index> hit;
+    const auto send = [&](std::uint32_t index) {
+      SuiteRequest request = pass.requests[index];
+      reader.read(request);
+      follower.follow(request.marks);
+    };
+    for (const SuiteSweep::Part& part : sweep.parts) {
+      const std::uint64_t target = draws.between(part.first + 1, part.end);
+      for (std::uint32_t index = part.first; index < part.end; ++index) {
+        send(index);
+        if (index != target) continue;
+        follower.add_fault();
+        hit.emplace_back(index);
+        if (draws.chance(1, 2)) break;
+        if (draws.chance(1, 2)) send(index);
+      }
+    }
+    CAPTURE(seed);
+    REQUIRE(sweep.has_edges);
+    REQUIRE(follower.outcome().hits == hit);
+  }
+}
+
+}  // namespace
+}  // namespace piccolo::programs
