@@ -130,6 +130,11 @@ class Progress(SweepTest):
         self.describe("shuffled-by-time", MIXED * 2)
         self.expect(6, FINISH, "of 3 kinds of requests, 3 lost their reply and 3 were lost", "give it a fixed seed")
 
+    def test_the_runners_of_ruby_get_a_seed(self):
+        for variable in ("SEED", "SPEC_OPTS"):
+            self.describe(f"{variable} fixed-keys", MIXED)
+            self.assertEqual(self.finish()["requests"], 13)
+
     def test_repeated_random_bytes_cause_no_false_alarm(self):
         self.describe("shuffled", ["counting"] * 6)
         self.finish()

@@ -158,6 +158,9 @@ def main():
         cases.sort(key=lambda _: os.urandom(4))
     if "shuffled-by-time" in TRAITS:
         cases.sort(key=lambda each: hash((time.time(), each)))
+    for variable in ("SEED", "SPEC_OPTS"):
+        if variable in TRAITS:
+            cases.sort(key=lambda each, seed=os.environ.get(variable, time.time()): hash((seed, each)))
     if "polls" in TRAITS:
         start_new_thread(poll, ())
     for kind, name in cases:

@@ -59,8 +59,10 @@ std::shared_ptr<const StartInfo> start_info(Process& process, const Executable& 
   const bool is_written_path =
       what.called_as.contains('/') && written.lexically_normal() == what.path;
   std::vector<std::string> defaults = begin_session(caller, what);
-  if (what.steering && what.steering->random_seed)
-    defaults.push_back("SEED=" + std::to_string(*what.steering->random_seed));
+  if (what.steering && what.steering->random_seed) {
+    const std::string seed = std::to_string(*what.steering->random_seed);
+    defaults.insert(defaults.end(), {"SEED=" + seed, "SPEC_OPTS=--seed " + seed});
+  }
   StartInfo info{is_written_path ? what.called_as : what.path, what.arguments,
                  environment_of(what, std::move(defaults))};
   info.arguments.insert(info.arguments.begin(), what.called_as);

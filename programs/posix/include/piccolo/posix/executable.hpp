@@ -186,8 +186,8 @@ struct Executable {
   // between two starts.
   struct Steering {
     // If set, it determines the random bytes of the next start, in place of the seed of the run.
-    // It is also the default of the variable SEED, which Minitest reads: Ruby mixes the time into
-    // its random numbers.
+    // Ruby mixes the time into its random numbers, so it is also the default seed of Minitest and
+    // RSpec, in the variables SEED and SPEC_OPTS.
     std::optional<std::uint64_t> random_seed = {};
     // If set, it is called after each reading of a clock. The thread then pauses for so long.
     std::function<Duration()> after_reading = {};
