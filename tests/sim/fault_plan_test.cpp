@@ -358,6 +358,8 @@ TEST_CASE("every form of every kind of fault is drawn by some seed") {
       if (line.starts_with("groups of")) continue;
       // A run makes this of a hang-up inside a reply to a test: see run/promises_test.py.
       if (line.contains("before a message")) continue;
+      // Only a sweep knows the stream: see run/sweep_test.py.
+      if (line.contains("that stream")) continue;
       INFO(line);
       CHECK(drawn.contains({kind, form}));
     }

@@ -40,6 +40,7 @@ Sweeper::Sweeper(sim::Simulation& simulation, const HealthFacts& facts, SuitePas
   }
   simulation.facts().sweeps = [this] {
     std::vector<sim::RunTotals::Sweep> all;
+    all.reserve(suites_.size());
     for (const auto& [process, suite] : suites_) all.push_back(suite.totals);
     return all;
   };

@@ -49,8 +49,8 @@ struct CampaignHead {
   std::string control_option = "--control";  // that replays a control run
   // The enabled kinds that have no target, because all nodes are `trusted`.
   FaultSet ruled_out = {};
-  bool finishes_sweep = false;               // an incomplete sweep is `exit_not_tested`
-  bool has_last_seed = true;                 // otherwise the sweep decides where the campaign ends
+  bool finishes_sweep = false;  // an incomplete sweep is `exit_not_tested`
+  bool has_last_seed = true;    // otherwise the sweep decides where the campaign ends
   // The rest only changes the text, and is not in logs.
   bool is_in_test = false;    // each failure has its `shrink` command, and there is no next command
   bool verbose = false;       // with statistics, expected errors, and lists at full length
