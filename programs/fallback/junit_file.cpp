@@ -10,6 +10,8 @@ std::expected<JunitFile, std::string> parse_junit(std::string_view /*xml*/) {
       "Piccolo again");
 }
 
+bool begins_as_junit(std::string_view /*text*/) { return false; }
+
 bool is_other_xml(std::string_view /*xml*/) { return false; }
 
 }  // namespace piccolo::programs
