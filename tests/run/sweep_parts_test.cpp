@@ -104,7 +104,7 @@ TEST_CASE("sweep: some round begins with each target, and seeds map back to thei
   }
 }
 
-TEST_CASE("sweep: the alignment names each request that was hit, after aborts and retries") {
+TEST_CASE("sweep: the alignment names each request that was hit, after aborts and any retries") {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     Draws draws(seed);
     const MadePass pass = make_pass(draws);
@@ -125,7 +125,9 @@ TEST_CASE("sweep: the alignment names each request that was hit, after aborts an
         follower.add_fault();
         hit.emplace_back(index);
         if (draws.chance(1, 2)) break;
-        if (draws.chance(1, 2)) send(index);
+        for (std::uint64_t again = draws.between(part.first + 1, index + 1); again <= index;
+             ++again)
+          send(static_cast<std::uint32_t>(again));
       }
     }
     CAPTURE(seed);

@@ -14,6 +14,7 @@ namespace {
 constexpr struct {
   int other_shape = 4, other_text = 3, other_rest = 1;
   int extra = 5, extra_after_fault = 4, retry = 1, reconnect = 1, handshake = 3;
+  int begins_again = 3, lost_place = 10;
   int goes_on = 1, clean_up = 2, skip = 3;
   int skipped_case = 2, skipped_cases_max = 8, middle_of_case = 2;
   int hopeless = 30;  // more than the best path
@@ -111,6 +112,34 @@ void PassFollower::extend(const Path& path, const RequestMarks& marks,
   Path& extra = to.emplace_back(path);
   extra.cost += cost_of_extra(path, marks);
   extra.latest.reset();
+  // After a retry, nothing is more likely than the rest of the case.
+  if (marks.text == hit_text_ && path.next < path.disturbed_until) extra.is_at_fault = false;
+}
+
+// After a fault, a client can repeat a whole transaction. Otherwise, only a request that comes just
+// once in the pass can show that the path has run ahead, and then its latest hits are wrong too.
+void PassFollower::extend_backwards(const Path& path, const RequestMarks& marks,
+                                    std::vector<Path>& to) const {
+  const auto go_back = [&](std::uint32_t request, int cost) -> Path& {
+    return to.emplace_back(Path{request + 1, path.cost + cost + cost_of_difference(marks, request),
+                                request, 0, path.disturbed_until, false, path.matched, path.hits});
+  };
+  const auto of_text = places_.find(marks.text);
+  const auto places = of_text != places_.end() ? of_text : places_.find(marks.shape);
+  if (places == places_.end() || marks.is_handshake) return;
+  const auto later = std::ranges::lower_bound(places->second, path.next);
+  if (later == places->second.begin()) return;
+  const std::uint32_t request = *std::prev(later);
+  const SuiteSweep::Part& part = sweep_->parts[sweep_->requests[request].part];
+  if (path.is_at_fault && part.end == path.disturbed_until && request + 1 < path.next) {
+    go_back(request, alignment_costs.begins_again);
+  } else if (places == of_text && places->second.size() == 1 && part.end < path.next) {
+    std::vector<Index> hits = *path.hits;
+    std::ranges::replace_if(hits, [&part](Index each) { return each >= part.first; }, Index());
+    Path& made = go_back(request, alignment_costs.lost_place);
+    made.disturbed_until = 0;
+    made.hits = std::make_shared<std::vector<Index>>(std::move(hits));
+  }
 }
 
 void PassFollower::keep_agreed_hits(Path& path, const Path& other) {
@@ -123,10 +152,13 @@ void PassFollower::keep_agreed_hits(Path& path, const Path& other) {
 }
 
 PassFollower::Index PassFollower::follow(const RequestMarks& marks) {
-  constexpr std::size_t paths_max = 16;
+  constexpr std::size_t paths_max = 32;
   latest_text_ = marks.text;
   std::vector<Path> all;
-  for (const Path& each : paths_) extend(each, marks, all);
+  for (const Path& each : paths_) {
+    extend(each, marks, all);
+    extend_backwards(each, marks, all);
+  }
   paths_.clear();
   const auto state = [](const Path& each) {
     return std::tuple(each.next, each.latest, each.is_disturbed());

@@ -55,6 +55,7 @@ class PassFollower {
   int cost_of_jump(const Path& path, std::uint32_t to) const;
   std::vector<std::uint32_t> candidates(const Path& path, const RequestMarks& marks) const;
   void extend(const Path& path, const RequestMarks& marks, std::vector<Path>& to) const;
+  void extend_backwards(const Path& path, const RequestMarks& marks, std::vector<Path>& to) const;
   static void keep_agreed_hits(Path& path, const Path& other);
 
   const SuiteSweep* sweep_;

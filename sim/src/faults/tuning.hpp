@@ -260,7 +260,7 @@ inline constexpr struct Sweep {
   std::uint64_t planned_percent = 75;  // of the passes of a seed
   // The passes of a seed are limited by the system calls of its suites. CPU time would be more
   // exact, but a run must not depend on it. A request also makes its server work.
-  std::uint64_t calls_max = 200'000, calls_per_request = 8, passes_min = 2, passes_max = 12;
+  std::uint64_t calls_max = 200'000, calls_per_request = 2, passes_min = 2, passes_max = 12;
   std::uint64_t requests_max = 100'000;  // in a pass
   std::uint32_t retries_max = 12;
   Weights<Duration, 3> silences{{{3s, 1}, {12s, 2}, {40s, 1}}};
