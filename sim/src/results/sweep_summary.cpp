@@ -17,6 +17,7 @@
 namespace piccolo::sim {
 namespace {
 
+using Json = nlohmann::ordered_json;
 using Sweep = RunTotals::Sweep;
 using piccolo::detail::SweepFault;
 
@@ -145,7 +146,6 @@ void add_sweep_shortfalls(const Report& report, std::vector<Shortfall>& to) {
 }
 
 nlohmann::ordered_json json_of_sweeps(const std::vector<Sweep>& sweeps) {
-  using Json = nlohmann::ordered_json;
   Json list = Json::array();
   for (const Sweep& each : sweeps) {
     const SweepCounts counts = counts_of(each);
