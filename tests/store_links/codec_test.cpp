@@ -195,17 +195,32 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   hello.request_bytes = 3;
   const std::string sixth = encoded(Introduction(hello, {1, 6}));
   CHECK(sixth.substr(fourth.size()) == "\x01\x01\0\0\0h\x01\0\x02\0\x03\0\0\0\0\0\0\0"s);
+  Introduction eighth(hello, {1, 8});
+  eighth.clock = Duration(4);
+  CHECK(encoded(eighth).substr(sixth.size()) == "\x04\0\0\0\0\0\0\0"s);
+  hello.format = hello.health.used_format = 2;
+  hello.health.is_copy = true;
+  hello.health.founding_hosts = 3;
+  hello.hosts = 11;
+  hello.first_host = 12;
+  hello.data_version = 3;
+  hello.held_version = 2;
   Introduction newest(hello);
-  newest.clock = Duration(4);
+  newest.wall_clock = Duration(5);
   const std::string bytes = encoded(newest);
-  CHECK(bytes.substr(sixth.size()) == "\x04\0\0\0\0\0\0\0"s);
+  CHECK(decode<Introduction>(bytes)->wall_clock == Duration(5));
+  // A member of version 8 reads the held version, and no digest.
+  std::string as_eighth = bytes;
+  as_eighth[10] = 8;
+  CHECK(decode<Introduction>(as_eighth)->hello.data_version == 2);
+  CHECK(decode<Introduction>(as_eighth)->hello.health.applied.index == 0);
   CHECK(decode<Introduction>(bytes)->hello == hello);
   // A later version adds something.
   CHECK(decode<Introduction>(bytes + "more")->hello == hello);
   // One that is too new has another content.
-  const auto later = decode<Introduction>("piccolo\0\x09\0\x0a\0???"s);
+  const auto later = decode<Introduction>("piccolo\0\x0a\0\x0b\0???"s);
   REQUIRE(later);
-  CHECK(later->versions == ProtocolVersions{9, 10});
+  CHECK(later->versions == ProtocolVersions{10, 11});
   CHECK_FALSE(later->versions.overlap(ProtocolVersions()));
 
   CHECK_FALSE(decode<Introduction>("*1\r\n$4\r\nPING\r\n"));

@@ -113,6 +113,15 @@ Task<bool> fetch_once(Env& env, StoreAccess* access, NewFile* file, std::string*
         "remaining node and use --directory";
     co_return false;
   }
+  const auto is_outvoted = [](const StatusRow& row) {
+    return row.info && row.info->data == "outvoted";
+  };
+  if (leader->info->data == "outvoted" ||
+      (leader->info->data == "differs" && std::ranges::none_of(rows, is_outvoted))) {
+    fmt::print(stderr,
+               "piccolo backup: warning: the members have different data, so this backup may "
+               "hold the wrong data; see `piccolo status`\n");
+  }
   const HostPort at = *leader->clients;
   const std::function<bool(ReplyValue)> use = [file, problem](const ReplyValue& part) {
     *problem = part.type == ReplyValue::Type::bulk ? file->add(part.text) : printable(part.text);
@@ -141,28 +150,16 @@ Task<void> fetch(Env& env, StoreAccess* access, NewFile* file, std::string* prob
 
 // Returns the problem, or an empty text.
 std::string save_survivor(const std::string& directory, const std::string& path, NewFile& file) {
-  const SurvivorBackup survivor(directory, path + ".copy-");
-  std::ifstream from(survivor.file(), std::ios::binary);
+  const auto survivor = back_up_survivor(directory, path + ".copy-");
+  std::ifstream from(survivor->file(), std::ios::binary);
   for (std::string part(std::size_t{1} << 20U, ' '); !part.empty();) {
     from.read(part.data(), std::ssize(part));
-    if (!from && !from.eof()) return fmt::format("cannot read {}", survivor.file().string());
+    if (!from && !from.eof()) return fmt::format("cannot read {}", survivor->file().string());
     part.resize(static_cast<std::size_t>(from.gcount()));
     if (std::string problem = file.add(part); !problem.empty()) return problem;
   }
-  fmt::print("{}", survivor.report());
+  fmt::print("{}", survivor->report());
   return {};
-}
-
-// The node may have got its directory from an option, so a store is recognised by its files.
-void refuse_store_directory(const std::string& file) {
-  std::error_code ignored;
-  fs::path directory = fs::weakly_canonical(fs::absolute(file, ignored), ignored);
-  while (directory.has_relative_path()) {
-    directory = directory.parent_path();
-    if (fs::is_directory(directory / "log", ignored) &&
-        fs::is_regular_file(directory / "identity", ignored))
-      require_outside(file, directory, "--output");
-  }
 }
 
 void refuse_settings_file(const BackupOptions& options) {
@@ -193,10 +190,27 @@ void refuse_other_file(const std::string& path) {
       one_line(path)));
 }
 
-int run_backup_command(const BackupOptions& options) {
+// Without --output, the first word is the file, as for a replicated service.
+BackupOptions with_file(BackupOptions options) {
+  std::vector<std::string>& words = options.store.nodes;
+  if (options.file.empty()) {
+    if (words.empty() || HostPort::parse(words.front()))
+      throw args::SyntaxError("--output is required");
+    options.file = words.front();
+    words.erase(words.begin());
+  }
+  options.store = in_own_words(std::move(options.store));
+  if (options.directory && !options.store.nodes.empty())
+    throw args::SyntaxError("NODE excludes --directory");
+  return options;
+}
+
+int run_backup_command(const BackupOptions& given) {
+  const BackupOptions options = with_file(given);
   if (options.file == "-") throw sim::UsageError("--output: `-` is not supported; use a file");
-  if (options.directory) require_outside(options.file, *options.directory, "--output");
-  refuse_store_directory(options.file);
+  if (options.directory)
+    consensus::require_outside(options.file, *options.directory, "--output", consensus::Terms());
+  consensus::require_outside_of_members(options.file, "--output");
   refuse_settings_file(options);
   if (!options.force) refuse_other_file(options.file);
   NewFile file(options.file);
@@ -222,18 +236,18 @@ void add_backup_command(args::Command& app, int& exit_code) {
   const auto options = std::make_shared<BackupOptions>();
   command->add_option("-o,--output", options->file, "Backup file; an earlier backup is replaced")
       ->type_name("FILE")
-      ->required();
+      ->default_str("required");
   command->add_flag("--force", options->force, "Also replace a file that is not a backup");
-  add_store_options(*command, options->store);
+  add_store_options(*command, options->store, true);
   command
       ->add_option("--directory", options->directory,
                    "Read the directory of a stopped member instead; it may lack the latest writes")
       ->type_name("DIR")
-      ->default_str("none")
-      ->excludes(command->get_option("NODE"));
+      ->default_str("none");
   command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
-  command->callback([options, &exit_code] { exit_code = run_backup_command(*options); });
+  command->callback(
+      [options, &exit_code] { exit_code = run_with_paths(&run_backup_command, *options); });
 }
 
 }  // namespace piccolo::cli

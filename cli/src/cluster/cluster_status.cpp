@@ -1,10 +1,9 @@
 #include "cluster/cluster_status.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "piccolo/consensus/detail/second_group.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/node/store/write_probe.hpp"
@@ -230,13 +229,9 @@ bool is_new(const std::vector<StatusRow>& rows) noexcept {
 
 std::string hosts_warning_for(const StatusRow& member, const NodeInfo& leader) {
   if (!member.info) return {};
-  const std::uint64_t listed = member.info->founding_hosts;
   const auto voters = std::ranges::count(leader.members, "voter", &MemberInfo::part);
-  if (listed == 0 || std::cmp_greater(2 * listed, voters)) return {};
-  return fmt::format(
-      "lists only {} of {} members in `hosts`, and would create a second store if {}; list all "
-      "members there, and restart it",
-      listed, voters, listed == 1 ? "it lost its disk" : "those lost their disks");
+  return consensus::second_group_warning(member.info->founding_hosts,
+                                         static_cast<std::uint64_t>(voters), consensus::Terms());
 }
 
 std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& rows) {

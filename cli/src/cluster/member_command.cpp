@@ -19,12 +19,23 @@ namespace {
 struct MemberOptions {
   StoreOptions store;
   std::string member;
-  unsigned timeout_s = 60;
+  std::string timeout = "60";
 };
+
+// A replicated service needs a unit, so that is accepted too.
+Duration timeout_in(const std::string& text) {
+  return parse_duration(text + "s").value_or(parse_duration(text).value_or(Duration(0)));
+}
+
+std::string check_timeout(const std::string& text) {
+  const Duration timeout = timeout_in(text);
+  if (timeout >= std::chrono::seconds(1) && timeout <= std::chrono::hours(24)) return {};
+  return fmt::format("{} is not a number of seconds from 1 to 86400", text);
+}
 
 int run_member_command(MemberAction action, const MemberOptions& options) {
   MemberChange change(store_access(options.store), action, *HostPort::parse(options.member),
-                      std::chrono::seconds(options.timeout_s));
+                      timeout_in(options.timeout));
   run_client([&change](Env& env) { return change.run(env); });
   const std::string line = change.result() + "\n";
   if (change.is_complete()) {
@@ -38,8 +49,8 @@ int run_member_command(MemberAction action, const MemberOptions& options) {
   return sim::exit_failed;
 }
 
-void add_action(args::Command& member, int& exit_code, const char* name, MemberAction action,
-                const char* what) {
+args::Command* add_action(args::Command& member, int& exit_code, const char* name,
+                          MemberAction action, const char* what) {
   args::Command* const command = member.add_subcommand(name, what);
   const auto options = std::make_shared<MemberOptions>();
   command
@@ -49,13 +60,14 @@ void add_action(args::Command& member, int& exit_code, const char* name, MemberA
       ->required()
       ->check(check_peer);
   add_store_options(*command, options->store);
-  command->add_option("--timeout", options->timeout_s, "Seconds to wait for the change, 1..86400")
+  command->add_option("--timeout", options->timeout, "Seconds to wait for the change, 1..86400")
       ->type_name("SECONDS")
       ->default_str("60")
-      ->check_range(1, 86400);
+      ->check(check_timeout);
   command->set_help_flag("-h,--help", "Print this help");
   command->callback(
       [action, options, &exit_code] { exit_code = run_member_command(action, *options); });
+  return command;
 }
 
 }  // namespace
@@ -71,6 +83,13 @@ void add_member_command(args::Command& app, int& exit_code) {
   add_action(*member, exit_code, "remove", MemberAction::remove,
              "Remove a member, even the leader or one that is down");
   add_action(*member, exit_code, "lead", MemberAction::lead, "Transfer leadership to a member");
+  // These are the words of a replicated service.
+  add_action(app, exit_code, "add-member", MemberAction::add, "The same as `member add`")
+      ->group("");
+  add_action(app, exit_code, "remove-member", MemberAction::remove, "The same as `member remove`")
+      ->group("");
+  add_action(app, exit_code, "transfer-leadership", MemberAction::lead, "The same as `member lead`")
+      ->group("");
 }
 
 }  // namespace piccolo::cli

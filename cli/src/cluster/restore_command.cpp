@@ -1,15 +1,10 @@
 #include "cluster/restore_command.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <memory>
-#include <optional>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -18,7 +13,6 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/server_files.hpp"
-#include "piccolo/os/file_descriptor.hpp"
 #include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
@@ -40,37 +34,6 @@ Task<void> restore(Env& env, std::string address, Result<void>* outcome) {
   *outcome = done;
 }
 
-// A new file system has `lost+found`.
-bool is_content(const fs::directory_entry& entry) {
-  return entry.path().filename() != "lost+found";
-}
-
-// Call it while the folder is locked.
-void remove_content(const fs::path& folder) {
-  std::error_code ignored;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
-    if (is_content(entry)) fs::remove_all(entry.path(), ignored);
-  }
-}
-
-// The member runs as the owner of its directory, who could not open the files of root.
-Result<void> give_to_owner(const fs::path& folder) {
-  const auto last_error = [] { return failure(std::error_code(errno, std::system_category())); };
-  const os::FileDescriptor directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  struct stat owner{};
-  if (::fstat(directory.get(), &owner) != 0) return last_error();
-  if (owner.st_uid == ::geteuid() || ::geteuid() != 0) return {};
-  for (fs::recursive_directory_iterator entry(folder), end; entry != end; ++entry) {
-    if (entry.depth() == 0 && !is_content(*entry)) {
-      entry.disable_recursion_pending();
-    } else if (::lchown(entry->path().c_str(), owner.st_uid, owner.st_gid) != 0) {
-      return last_error();
-    }
-  }
-  if (::syncfs(directory.get()) != 0) return last_error();
-  return {};
-}
-
 Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
                           const std::string& address, std::string& report) {
   RealOptions real;
@@ -78,14 +41,15 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
   real.handle_signals = false;
   real.folder = folder;
   RealWorld world(real);  // locks the folder
-  if (std::ranges::any_of(fs::directory_iterator(folder), is_content)) {
+  if (std::ranges::any_of(fs::directory_iterator(folder), consensus::is_content)) {
     throw sim::UsageError(fmt::format("`{}` is not empty; use a new directory", folder.string()));
   }
   const std::string not_private = make_private(folder);
   if (!not_private.empty()) fmt::print(stderr, "piccolo restore: {}\n", not_private);
-  std::optional<SurvivorBackup> survivor;
+  std::unique_ptr<consensus::SurvivorBackup> survivor;
   if (fs::is_directory(options.file)) {
-    report = survivor.emplace(options.file, (folder / "copy-").string()).report();
+    survivor = back_up_survivor(options.file, (folder / "copy-").string());
+    report = survivor->report();
   }
   const fs::path copy = folder / store::ServerFiles::backup_path;
   std::error_code error;
@@ -99,8 +63,8 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
     world.start(0, [&](Env& env) { return restore(env, address, &outcome); });
     world.run();
   }
-  if (outcome) outcome = give_to_owner(folder);
-  if (!outcome) remove_content(folder);
+  if (outcome) outcome = consensus::give_to_owner(folder);
+  if (!outcome) consensus::remove_content(folder);
   return outcome;
 }
 
@@ -120,7 +84,7 @@ int run_restore_command(const RestoreOptions& options) {
   if (folder.empty()) throw sim::UsageError("missing data directory; add --directory DIR");
   std::error_code error;
   if (fs::is_directory(options.file, error)) {
-    require_outside(folder, options.file, "--directory");
+    consensus::require_outside(folder, options.file, "--directory", consensus::Terms());
   } else if (!fs::is_regular_file(options.file, error)) {
     throw sim::UsageError(
         fmt::format("no such file: {}; use a file written by `piccolo backup`", options.file));
@@ -177,7 +141,8 @@ void add_restore_command(args::Command& app, int& exit_code) {
       ->check(check_port);
   command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
-  command->callback([options, &exit_code] { exit_code = run_restore_command(*options); });
+  command->callback(
+      [options, &exit_code] { exit_code = run_with_paths(&run_restore_command, *options); });
 }
 
 }  // namespace piccolo::cli

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <filesystem>
+#include <utility>
 
 #include "piccolo/config/text_input.hpp"
 #include "piccolo/net_real/real_world.hpp"
@@ -75,13 +77,31 @@ HostPort own_client_address(const StoreConfig& store) {
 
 }  // namespace
 
-StoreAccess store_access(const StoreOptions& options) {
+StoreOptions in_own_words(StoreOptions options) {
+  options.nodes.insert(options.nodes.end(), options.more_nodes.begin(), options.more_nodes.end());
+  options.more_nodes.clear();
+  if (!options.identity) return options;
+  std::string name = *std::exchange(options.identity, std::nullopt);
+  if (name.ends_with(".crt") || name.ends_with(".key")) name.resize(name.size() - 4);
+  options.certificate = name + ".crt";
+  options.key = name + ".key";
+  if (!options.authority)
+    options.authority = std::filesystem::path(name).replace_filename("ca.crt").string();
+  return options;
+}
+
+StoreAccess store_access(const StoreOptions& given) {
+  const StoreOptions options = in_own_words(given);
   std::string origin;
   const StoreConfig store = load_config(options.config_file, origin).store;
   StoreAccess access;
   access.login.password = password_from(options, store);
   access.login.tls = tls_from(options, store.tls);
-  for (const std::string& node : options.nodes) access.nodes.push_back(*HostPort::parse(node));
+  for (const std::string& node : options.nodes) {
+    if (const std::string problem = check_peer(node); !problem.empty())
+      throw sim::UsageError("NODE: " + problem);
+    access.nodes.push_back(*HostPort::parse(node));
+  }
   access.login.typed = access.nodes;
   if (access.nodes.empty()) access.nodes.push_back(own_client_address(store));
   return access;
@@ -93,13 +113,14 @@ void run_client(const std::function<Task<void>(Env&)>& program) {
   world.run();
 }
 
-void add_store_options(args::Command& command, StoreOptions& options) {
-  command
-      .add_option("NODE", options.nodes,
-                  "Client address of any member; the others are discovered from it")
-      ->type_name("HOST:PORT")
-      ->default_str("from the configuration file")
-      ->check(check_peer);
+void add_store_options(args::Command& command, StoreOptions& options, bool may_begin_with_file) {
+  args::Option* const nodes =
+      command
+          .add_option("NODE", options.nodes,
+                      "Client address of any member; the others are discovered from it")
+          ->type_name("HOST:PORT")
+          ->default_str("from the configuration file");
+  if (!may_begin_with_file) nodes->check(check_peer);
   command
       .add_option("-c,--config", options.config_file,
                   "Node configuration to take the client port, password and TLS files from")
@@ -120,6 +141,17 @@ void add_store_options(args::Command& command, StoreOptions& options) {
   add_file("--cacert", options.authority, "CA certificate of the store");
   add_file("--cert", options.certificate, "Client certificate, if the store requires one");
   add_file("--key", options.key, "Private key of the client certificate");
+  // These are the words of a replicated service.
+  command.add_old_option("--ca", "--cacert");
+  command.add_option("--to", options.more_nodes, "")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(check_peer)
+      ->group("");
+  command.add_option("--identity", options.identity, "")
+      ->excludes(command.get_option("--cert"))
+      ->excludes(command.get_option("--key"))
+      ->group("");
 }
 
 }  // namespace piccolo::cli

@@ -24,10 +24,15 @@ struct StoreOptions {
   std::optional<std::string> authority;
   std::optional<std::string> certificate;
   std::optional<std::string> key;
+  std::vector<std::string> more_nodes;  // --to
+  std::optional<std::string> identity;
 };
 
-// `options` must live as long as the command.
-void add_store_options(args::Command& command, StoreOptions& options);
+// `options` must live as long as the command. With `may_begin_with_file`, `nodes` is not checked.
+void add_store_options(args::Command& command, StoreOptions& options,
+                       bool may_begin_with_file = false);
+// Replaces --to and --identity with the options that they stand for.
+StoreOptions in_own_words(StoreOptions options);
 
 // How to get into a node.
 struct Login {
@@ -45,7 +50,7 @@ struct StoreAccess {
 };
 
 // Throws UsageError.
-StoreAccess store_access(const StoreOptions& options);
+StoreAccess store_access(const StoreOptions& given);
 
 // Runs a program on the real network until it ends. Signals end the process.
 void run_client(const std::function<Task<void>(Env&)>& program);

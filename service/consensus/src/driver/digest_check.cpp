@@ -1,6 +1,7 @@
 #include "piccolo/consensus/detail/digest_check.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <utility>
 
@@ -18,12 +19,27 @@ DigestCheck::DigestCheck(const Parts& parts, const Membership& membership)
       observer_(parts.observer),
       raft_(parts.raft),
       links_(parts.links),
-      membership_(membership) {}
+      machine_(parts.machine),
+      membership_(membership),
+      standing_(parts.files.standing()) {
+  if (standing_.is_outvoted)
+    env_.log.warn(
+        "The data of this member has differed from that of the majority. It does not "
+        "lead until a comparison shows that they agree");
+}
+
+void DigestCheck::loaded() {
+  recent_.clear();
+  others_.clear();
+  current_from_.reset();
+  if (std::exchange(is_being_replaced_, false)) standing_.is_outvoted = false;
+}
 
 void DigestCheck::applied(raft::Position at, std::uint64_t digest) {
   if (!recent_.empty() && recent_.back().at.index + 1 != at.index) recent_.clear();
   if (recent_.size() == recent_digests_max) recent_.pop_front();
   recent_.push_back({at, digest});
+  if (!current_from_ && machine_.is_digest_current()) current_from_ = at.index;
   for (auto& [server, other] : others_) {
     if (!other.ahead || other.ahead->at.index > at.index) continue;
     const Digest theirs = *other.ahead;
@@ -37,34 +53,52 @@ void DigestCheck::review() {
   std::erase_if(others_, [&members](const auto& other) { return !members.find(other.first); });
   for (const raft::Server& server : members.servers) {
     const Hello* const hello = links_.hello_of(server.id);
-    if (server.id == raft_.self() || hello == nullptr || recent_.empty()) continue;
-    if (!settings_.digests_are_portable && hello->data_version != settings_.version) {
-      others_.erase(server.id);
-      continue;
-    }
-    Other& other = others_[server.id];
-    other.same_data = hello->health.same_data;
-    const Digest theirs{hello->health.applied, hello->health.digest};
-    if (theirs.at.index <= recent_.back().at.index) {
-      compare(server.id, other, theirs);
-    } else if (!other.ahead) {  // if it were replaced, a member that stays behind would never
-                                // compare
-      other.ahead = theirs;
-    }
+    if (server.id != raft_.self() && hello != nullptr && !recent_.empty()) hear(server.id, *hello);
   }
-  if (has_majority_against() == is_outvoted_) return;
-  is_outvoted_ = !is_outvoted_;
-  if (!is_outvoted_) return;
-  env_.log.error(
-      "The data of this member differs from that of the majority. It no longer leads. Stop it, "
-      "keep "
-      "its directory for a bug report, and start it with an empty one");
+  judge();
+  explain_dispute();
+}
+
+void DigestCheck::hear(raft::ServerId server, const Hello& hello) {
+  if (!settings_.digests_are_portable && hello.data_version != settings_.version) {
+    others_.erase(server);
+    return;
+  }
+  const MemberHealth& health = hello.health;
+  Other& other = others_[server];
+  other.same_data = health.same_data;
+  other.is_outvoted = health.is_outvoted;
+  const bool is_doubted = (health.is_copy || health.is_outvoted) && !health.is_behind;
+  if (is_doubted && other.doubted_instance != hello.instance) ++doubts_;
+  other.doubted_instance = is_doubted ? hello.instance : 0;
+  const Digest theirs{health.applied, health.digest, health.is_copy};
+  if (theirs.at.index <= recent_.back().at.index) {
+    compare(server, other, theirs);
+  } else if (!other.ahead) {
+    other.ahead = theirs;  // if it were replaced, a member that stays behind would never compare
+  }
+}
+
+void DigestCheck::judge() {
+  if (is_being_replaced_) return;
+  if (standing_.is_copy && is_confirmed()) standing_.is_copy = false;
+  if (standing_.is_outvoted && has_majority_for()) {
+    standing_.is_outvoted = false;
+    env_.log.info("The data of this member agrees with that of the majority again");
+  } else if (!standing_.is_outvoted && has_majority_against()) {
+    standing_.is_outvoted = true;
+    env_.log.error(
+        "The data of this member differs from that of the majority. It no longer leads. Stop it, "
+        "keep its directory for a bug report, and start it with an empty one");
+    if (observer_ != nullptr) observer_->outvoted();
+  }
 }
 
 void DigestCheck::compare(raft::ServerId server, Other& other, const Digest& theirs) {
   const raft::Index index = theirs.at.index;
   if (index == 0 || index < other.compared || index < recent_.front().at.index) return;
   other.compared = index;
+  other.is_copy = theirs.is_of_copy;
   const Digest& own = recent_[index - recent_.front().at.index];
   const bool is_same = own.at == theirs.at && own.value == theirs.value;
   const Verdict before = std::exchange(other.verdict, is_same ? Verdict::same : Verdict::differs);
@@ -85,7 +119,7 @@ bool DigestCheck::has_majority_against() const {
   const auto votes_against = [this, &members](raft::ServerId server) {
     const auto other = others_.find(server);
     return other != others_.end() && other->second.verdict == Verdict::differs &&
-           members.has_voter(server);
+           !other->second.is_copy && members.has_voter(server);
   };
   return std::ranges::any_of(others_, [&](const auto& other) {
     if (!votes_against(other.first)) return false;
@@ -94,13 +128,68 @@ bool DigestCheck::has_majority_against() const {
   });
 }
 
+bool DigestCheck::has_majority_for() const {
+  const raft::Configuration& members = raft_.configuration();
+  std::size_t agreeing = members.has_voter(raft_.self()) ? 1 : 0;
+  for (const raft::ServerId server : members_with(Verdict::same)) {
+    if (members.has_voter(server)) ++agreeing;
+  }
+  return agreeing >= members.majority();
+}
+
+// Either nobody disagrees, or the copy adds nothing to a majority of independent witnesses.
+bool DigestCheck::is_confirmed() const {
+  const raft::Configuration& members = raft_.configuration();
+  if (!current_from_ || members.find(raft_.self()) == nullptr) return false;
+  std::size_t agreeing = 1;
+  std::size_t witnesses = 0;
+  for (const auto& [server, other] : others_) {
+    if (other.verdict != Verdict::same || other.compared < *current_from_) continue;
+    ++agreeing;
+    if (!other.is_copy && members.has_voter(server)) ++witnesses;
+  }
+  return agreeing == members.servers.size() || witnesses >= members.majority();
+}
+
+bool DigestCheck::is_disputed() const {
+  return !standing_.is_outvoted && std::ranges::any_of(others_, [](const auto& other) {
+    return other.second.verdict == Verdict::differs && !other.second.is_outvoted;
+  });
+}
+
+// A verdict takes a few rounds of announcements.
+void DigestCheck::explain_dispute() {
+  if (!is_disputed()) return explain_at_.reset();
+  const TimePoint now = env_.clock.now();
+  if (!explain_at_) explain_at_ = saturating_add(now, 6 * settings_.leader_timeout);
+  if (now < *explain_at_) return;
+  explain_at_ = saturating_add(now, std::chrono::minutes(1));
+  raft::ServerId copy = standing_.is_copy ? raft_.self() : 0;
+  for (const auto& [server, other] : others_) {
+    if (other.is_copy) copy = server;
+  }
+  env_.log.warn(
+      "The members have different data, and no majority of independent members agrees on which is "
+      "right. Do not delete any directory. Take a backup with each member as the leader, and "
+      "compare them");
+  if (copy != 0)
+    env_.log.warn("[{}] does not count, because its data is a copy of another member's",
+                  membership_.address_of(copy));
+}
+
+// Members before protocol 9 do not know `is_copy`, so copies are left out of all agreements.
 void DigestCheck::describe(MemberHealth& health, bool with_digest) const {
   if (with_digest && !recent_.empty()) {
     health.applied = recent_.back().at;
     health.digest = recent_.back().value;
   }
-  health.same_data = members_with(Verdict::same);
-  health.is_outvoted = is_outvoted_;
+  health.same_data.clear();
+  for (const auto& [server, other] : others_) {
+    if (other.verdict == Verdict::same && !other.is_copy && !standing_.is_copy)
+      health.same_data.push_back(server);
+  }
+  health.is_outvoted = standing_.is_outvoted;
+  health.is_copy = standing_.is_copy;
 }
 
 std::vector<raft::ServerId> DigestCheck::members_with(Verdict verdict) const {

@@ -43,6 +43,11 @@ Task<Result<void>> Driver::open(LinkSecurity security) {
     env_.log.error("The files have data version {}. Upgrade this member", files_.data_version());
     co_return failure(Errc::unknown_version);
   }
+  if (files_.format() > settings_.format) {
+    env_.log.error("The files have format {}. Upgrade this member", files_.format());
+    co_return failure(Errc::unknown_version);
+  }
+  durable_vote_ = stored->vote;
   raft_.emplace(files_.id(), std::move(*stored), sizes_.consensus);
   if (observer_ != nullptr) observer_->opened(*raft_, files_);
   const Result<void> understood = check_entries_after(raft_->commit_index());
@@ -54,6 +59,10 @@ Task<Result<void>> Driver::open(LinkSecurity security) {
   hello.instance = env_.random.stream("store.instance").next() | 1U;
   hello.data_version = settings_.version;
   hello.health.used_version = files_.data_version();
+  hello.format = settings_.format;
+  hello.health.used_format = files_.format();
+  hello.health.is_copy = files_.standing().is_copy;
+  hello.health.is_outvoted = files_.standing().is_outvoted;
   hello.health.quota_bytes = settings_.quota_bytes;
   hello.health.is_behind = true;
   hello.announced = settings_.announced;
@@ -74,6 +83,7 @@ Task<Result<void>> Driver::open(LinkSecurity security) {
   snapshots_ = std::make_unique<Snapshots>(parts, *transfer_);
   health_ = std::make_unique<Health>(parts, hello.health, *membership_, *abilities_, *digests_,
                                      *snapshots_);
+  steady_time_ = std::make_unique<SteadyClock>(parts);
   machine_.opened();
   membership_->use_configuration();
   abilities_->review();

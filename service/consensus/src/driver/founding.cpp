@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "piccolo/consensus/detail/membership.hpp"
+#include "piccolo/core/random.hpp"
 
 namespace piccolo::consensus {
 
@@ -15,15 +16,37 @@ bool Membership::is_empty() const {
   return is_fresh() && !files_.is_repairing() && joining_ == Joining::no;
 }
 
-// All listed members, if this is the first one, and all have said that they are empty.
+void Membership::describe_hosts() {
+  if (settings_.hosts.empty()) return;
+  for (const HostPort& host : settings_.hosts) told_.hosts += mix64(site_hash(host.to_string()));
+  told_.hosts |= 1U;
+  told_.first_host = site_hash(settings_.hosts.front().to_string());
+}
+
+// The first of the hosts creates the group. If all members list the same addresses but begin with
+// different ones, the smallest address does. There must be some hosts.
+const HostPort& Membership::founder() const {
+  const std::vector<HostPort>& hosts = settings_.hosts;
+  bool are_orders_different = false;
+  for (const MemberStatus& member : links_.members()) {
+    if (!member.hello || std::ranges::count(hosts, member.address) == 0) continue;
+    if (told_.hosts == 0 || member.hello->hosts != told_.hosts) return hosts.front();
+    are_orders_different = are_orders_different || member.hello->first_host != told_.first_host;
+  }
+  if (!are_orders_different) return hosts.front();
+  return *std::ranges::min_element(hosts, {}, [](const HostPort& at) { return at.to_string(); });
+}
+
+// All listed members, if this is the founder, and all have said that they are empty.
 std::optional<raft::Configuration> Membership::empty_members() const {
-  if (!is_empty()) return std::nullopt;
+  if (!is_empty() || settings_.hosts.empty()) return std::nullopt;
+  const HostPort& first = founder();
   raft::Configuration all;
   for (const MemberStatus& member : links_.members()) {
     if (!member.hello || !member.hello->fresh) return std::nullopt;
     const raft::ServerId id = member.hello->server;
     if (!member.connected && id != raft_.self()) return std::nullopt;
-    if (all.servers.empty() && id != raft_.self()) return std::nullopt;
+    if (member.address == first && id != raft_.self()) return std::nullopt;
     if (all.find(id) != nullptr) {
       env_.log.error("Two addresses in {} resolve to the same node: [{}] and [{}]",
                      settings_.terms.hosts, all.find(id)->address, member.address);
@@ -34,12 +57,27 @@ std::optional<raft::Configuration> Membership::empty_members() const {
   return all.servers.empty() ? std::nullopt : std::optional(std::move(all));
 }
 
+void Membership::warn_if_nobody_founds() {
+  constexpr unsigned lasting = 6;  // leader timeouts
+  const auto is_waiting = [](const MemberStatus& member) {
+    return member.connected && member.hello->fresh;
+  };
+  if (!is_empty() || !std::ranges::all_of(links_.members(), is_waiting)) {
+    timeouts_without_founder_ = 0;
+  } else if (++timeouts_without_founder_ >= lasting) {
+    env_.log.log(no_founder_.count(env_.clock.now()),
+                 "All listed members are running and empty, but none of them has created the {}. "
+                 "List the same addresses in the same order in {} of each",
+                 settings_.terms.service, settings_.terms.hosts);
+  }
+}
+
 // An address that the store does not know may be another spelling of this member's own.
 std::size_t Membership::founding_hosts() const {
   const std::vector<HostPort>& hosts = settings_.hosts;
   if (hosts.empty()) return 0;
   const std::vector<raft::Server>& servers = raft_.configuration().servers;
-  const auto first = std::ranges::find(servers, hosts.front().to_string(), &raft::Server::address);
+  const auto first = std::ranges::find(servers, founder().to_string(), &raft::Server::address);
   return first != servers.end() && first->id != raft_.self() ? 0 : hosts.size();
 }
 
@@ -119,6 +157,17 @@ std::uint64_t Membership::cluster_of(const raft::Event& event) const {
   const auto* const receive = std::get_if<raft::Receive>(&event);
   const Hello* const sender = receive == nullptr ? nullptr : links_.hello_of(receive->message.from);
   return sender == nullptr ? 0 : sender->cluster;
+}
+
+std::uint32_t Membership::format_of(const raft::Event& event) const {
+  std::uint32_t format = settings_.format;
+  if (const auto* const receive = std::get_if<raft::Receive>(&event)) {
+    const Hello* const sender = links_.hello_of(receive->message.from);
+    return sender == nullptr ? first_version : std::min(format, sender->health.used_format);
+  }
+  for (const MemberStatus& member : links_.members())
+    format = std::min(format, member.hello ? member.hello->format : first_version);
+  return format;
 }
 
 bool Membership::begins_log(const raft::Event& event) {

@@ -27,4 +27,11 @@ Task<void> Driver::hand_over() {
   }
 }
 
+// A leader that has removed itself steps down when that is committed, and no longer knows then who
+// has which entries. Returns 0 for any other member.
+raft::ServerId Driver::heir_after_removal() const {
+  const bool is_leaving = is_leader() && !raft_->configuration().has_voter(raft_->self());
+  return is_leaving ? health_->successor() : 0;
+}
+
 }  // namespace piccolo::consensus

@@ -22,22 +22,28 @@ Health::Health(const Parts& parts, MemberHealth announced, Membership& membershi
       raft_(parts.raft),
       links_(parts.links),
       steps_(parts.steps),
+      machine_(parts.machine),
       progress_(parts.progress),
       membership_(membership),
       abilities_(abilities),
       digests_(digests),
       snapshots_(snapshots),
       health_(std::move(announced)),
-      to_apply_(raft_.log().last_index()) {}
+      logged_at_start_(raft_.log().last_index()) {}
+
+// A member that has been without a leader can have missed any number of entries.
+void Health::heard_of_commit(raft::Index index) noexcept {
+  committed_ = std::max(committed_, index);
+  if (raft_.leader() == 0) to_apply_ = std::max(to_apply_, index);
+}
 
 bool Health::review_if_due() {
   const TimePoint now = env_.clock.now();
   const raft::Term leads = raft_.role() == raft::Role::leader ? raft_.term() : 0;
   const bool is_due = now >= next_review_;
   if (is_due) next_review_ = saturating_add(now, 2 * settings_.heartbeat);
-  to_apply_ = std::min(to_apply_, raft_.log().last_index());
-  const bool has_caught_up =
-      health_.is_behind && !progress_.is_loading && progress_.applied >= to_apply_;
+  logged_at_start_ = std::min(logged_at_start_, raft_.log().last_index());
+  const bool has_caught_up = health_.is_behind && !is_behind();
   if (is_due || has_caught_up || health_.can_write != can_write() || health_.leads != leads)
     review();
   return is_due;
@@ -50,11 +56,13 @@ void Health::review() {
   const bool with_digest = now >= next_digest_;
   if (with_digest) {
     next_digest_ = saturating_add(now, settings_.leader_timeout);
-    to_apply_ = std::max(to_apply_, std::exchange(committed_at_last_digest_, raft_.commit_index()));
+    review_progress();
+    health_.founding_hosts = membership_.founding_hosts();
   }
-  health_.is_behind = progress_.is_loading || progress_.applied < to_apply_;
+  health_.is_behind = is_behind();
   digests_.describe(health_, with_digest);
   health_.used_version = files_.data_version();
+  health_.used_format = files_.format();
   // Equal disks fill up together. So the others get the time to say so.
   if (health_.can_write && !can_write())
     no_step_down_before_ = saturating_add(now, 2 * settings_.heartbeat);
@@ -64,6 +72,16 @@ void Health::review() {
   membership_.announce(health_);
   is_majority_full_ = false;
   if (health_.leads != 0) review_leadership();
+}
+
+// The leader's heartbeats can wait behind many entries, but its hello comes on both connections.
+void Health::review_progress() {
+  committed_ = std::max(committed_, raft_.commit_index());
+  if (const Hello* const leader = links_.hello_of(raft_.leader()))
+    committed_ = std::max(committed_, leader->health.applied.index);
+  long_committed_ = std::exchange(committed_at_last_digest_, committed_);
+  if (!machine_.is_pausing() || raft_.commit_index() < long_committed_)
+    to_apply_ = std::max(to_apply_, long_committed_);
 }
 
 void Health::report_contention(Contention here) {

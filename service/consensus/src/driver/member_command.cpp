@@ -1,6 +1,7 @@
 // An operator adds or removes a member, or chooses the leader, while the group works.
 
 #include <algorithm>
+#include <utility>
 
 #include "piccolo/consensus/detail/membership.hpp"
 
@@ -40,13 +41,27 @@ Membership::Refusal Membership::change(Change change, const HostPort& address) {
       if (is_member && !has_majority_without(server->id)) return Refusal::no_majority;
       replace(added_, removed_, address);
       use_configuration();
+      if (auto next = wanted_change()) post_change(*std::move(next));
       break;
     case Change::lead:
       if (!is_member) return Refusal::not_a_member;
-      steps_.post(raft::TransferLeadership{server->id});
+      if (transfer_.term != raft_.term() || transfer_.to != server->id)
+        transfer_ = {raft_.term(), server->id};
+      transfer_.is_wanted = true;
+      begin_wanted_transfer();
       break;
   }
   return Refusal::none;
+}
+
+// The leader takes no commands while it hands over. So it pauses between two attempts, in case the
+// other member cannot take over.
+void Membership::begin_wanted_transfer() {
+  const TimePoint now = env_.clock.now();
+  if (!transfer_.is_wanted || transfer_.term != raft_.term() || now < transfer_.not_before) return;
+  transfer_.is_wanted = false;
+  transfer_.not_before = saturating_add(now, 3 * settings_.leader_timeout);
+  steps_.post(raft::TransferLeadership{transfer_.to});
 }
 
 // The next change that an operator has asked for and that is possible now.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
@@ -17,9 +18,12 @@ Membership::Membership(const Parts& parts, Hello hello)
       raft_(parts.raft),
       links_(parts.links),
       steps_(parts.steps),
-      told_(std::move(hello)) {}
+      told_(std::move(hello)) {
+  if (parts.sizes.links.versions.newest >= 9) describe_hosts();
+}
 
-void Membership::stepped() {
+void Membership::stepped(const raft::Event& event) {
+  if (std::holds_alternative<raft::ChangeConfiguration>(event)) is_change_posted_ = false;
   if (joining_ == Joining::confirmed && !is_reachable(confirmed_sender_)) joining_ = Joining::no;
   if (raft_.leader() != 0) was_removed_ = false;
   if (told_.cluster != files_.cluster() || told_.fresh != is_empty()) introduce();
@@ -27,9 +31,23 @@ void Membership::stepped() {
 }
 
 void Membership::announce(const MemberHealth& health) {
-  if (health == told_.health) return;
+  const std::uint32_t held = held_version();
+  if (health == told_.health && held == told_.held_version) return;
   told_.health = health;
+  told_.held_version = held;
   links_.set_hello(told_);
+}
+
+// An older member refuses a server that seems to know less than the group uses. So a server that
+// has just joined goes by the others, and one that has not joined yet tells the truth.
+std::uint32_t Membership::held_version() const {
+  if (!settings_.holds_versions) return 0;
+  if (is_fresh()) return settings_.version;
+  std::uint32_t version = files_.data_version();
+  for (const MemberStatus& member : links_.members()) {
+    if (member.hello) version = std::max(version, member.hello->health.used_version);
+  }
+  return version;
 }
 
 void Membership::review() {
@@ -37,6 +55,7 @@ void Membership::review() {
   adjust_members();
   check_removed();
   warn_if_lost();
+  warn_if_nobody_founds();
 }
 
 void Membership::changed(const MemberStatus& member) {
@@ -76,6 +95,7 @@ void Membership::check_data(const MemberStatus& member) {
 void Membership::introduce() {
   told_.cluster = files_.cluster();
   told_.fresh = is_empty();
+  told_.held_version = held_version();
   told_.configured_at = raft_.configured_at(raft_.commit_index());
   told_.members.clear();
   for (const raft::Server& server : raft_.configuration_at(told_.configured_at).servers) {
@@ -123,12 +143,18 @@ void Membership::adjust_members() {
     if (!std::exchange(added_, {}).empty()) use_configuration();
     return;
   }
+  begin_wanted_transfer();
   auto next = moved_member();
   if (!next) next = next_configuration();
   if (!next) next = wanted_change();
-  if (!next) return;
-  forget_finished_requests(*next);
-  steps_.post(raft::ChangeConfiguration{*std::move(next)});
+  if (next) post_change(*std::move(next));
+}
+
+// A change that waited behind another one would undo it.
+void Membership::post_change(raft::Configuration next) {
+  if (is_change_posted_) return;
+  forget_finished_requests(next);
+  is_change_posted_ = steps_.post(raft::ChangeConfiguration{std::move(next)});
 }
 
 // If a member has lost its files, another server answers at its address. It takes the place of the

@@ -42,7 +42,7 @@ void Snapshots::take_if_due() {
 
 Task<bool> Snapshots::take_through(raft::Index index) {
   for (bool is_first = true;; is_first = false) {
-    while (is_taking_) {
+    while (is_taking_ || (is_first && is_resting(index))) {
       const auto slept = co_await env_.clock.sleep_for(settings_.heartbeat);
       if (!slept) co_return false;
       // Under heavy writes, one snapshot can directly follow another.
@@ -55,6 +55,10 @@ Task<bool> Snapshots::take_through(raft::Index index) {
   }
 }
 
+bool Snapshots::is_resting(raft::Index wanted) const {
+  return files_.snapshot().last_included.index < wanted && env_.clock.now() < rested_at_;
+}
+
 bool Snapshots::is_log_too_long() const {
   const raft::Index first = raft_.snapshot().last_included.index;
   return raft_.log().bytes(first, raft_.commit_index()) >
@@ -62,13 +66,16 @@ bool Snapshots::is_log_too_long() const {
 }
 
 Task<void> Snapshots::take() {
+  const TimePoint began = env_.clock.now();
   const Result<void> done = co_await write();
+  const TimePoint now = env_.clock.now();
+  rested_at_ = saturating_add(now, std::min(now - began, 10 * settings_.leader_timeout));
   machine_.drop_snapshot();
   is_taking_ = false;
   has_failed_ = !done && done.error() == std::errc::no_space_on_device;
   if (has_failed_) {
-    not_before_ = saturating_add(env_.clock.now(), full_disk_pause);
-    const LogLevel level = failures_.count(env_.clock.now());
+    not_before_ = saturating_add(now, full_disk_pause);
+    const LogLevel level = failures_.count(now);
     env_.log.log(level, "No snapshot: the disk is full (failed so far: {})", failures_.times());
     co_return;
   }

@@ -23,11 +23,13 @@ const Body* body_of(const raft::Event& event) {
 
 void Driver::received(raft::Message message) {
   if (observer_ != nullptr) observer_->received(message);
-  if (std::holds_alternative<raft::InstallSnapshot>(message.body)) {
-    transfer_->announced(std::move(message));
-  } else {
-    events_.try_send(raft::Receive{std::move(message)});
+  if (const auto* const install = std::get_if<raft::InstallSnapshot>(&message.body)) {
+    health_->heard_of_commit(install->snapshot.last_included.index);
+    return transfer_->announced(std::move(message));
   }
+  if (const auto* const entries = std::get_if<raft::AppendEntries>(&message.body))
+    health_->heard_of_commit(entries->leader_commit);
+  events_.try_send(raft::Receive{std::move(message)});
 }
 
 // Commands time out here, because the task of the steps may be waiting for the disk.
@@ -73,52 +75,57 @@ bool Driver::complete(raft::Event& event) {
   return true;
 }
 
+// Safety depends on the order of these phases. Whatever a message of this step promises must be on
+// the disk before the message is sent, or a power loss could make this member break its word: it
+// could vote twice in a term, or claim a snapshot that it does not have. Only entries are sent
+// while they are being written, because the core does not count them until it gets `raft::Durable`.
 Task<Result<void>> Driver::step(raft::Event event) {
   std::shared_ptr<SnapshotWriter> content;
   if (body_of<raft::InstallSnapshot>(event) != nullptr) content = transfer_->take_received();
-  Result<void> done;
   if ((files_.cluster() == 0 || membership_->is_fresh()) && Membership::begins_log(event)) {
-    const std::uint64_t cluster = membership_->join(event);
-    if (cluster == 0) co_return done;  // if the sender is still there, it sends it again
-    if (files_.cluster() == 0) done = co_await files_.set_cluster(cluster);
-    if (!done) co_return done;
+    const Result<bool> has_entered = co_await enter_group(event);
+    if (!has_entered) co_return failure(has_entered.error());
+    if (!*has_entered) co_return Result<void>();  // if the sender is still there, it sends it again
   }
-  const bool is_proposal = std::holds_alternative<raft::Propose>(event);
-  const bool is_leader_timeout = std::holds_alternative<raft::LeaderTimeout>(event);
+
+  const raft::ServerId heir = heir_after_removal();
+  const raft::Term term = raft_->term();
   const raft::Actions actions = raft_->step(event);
+  report(event, actions);
+
+  Result<void> stored = check_entries_after(raft_->log().last_index() - actions.appended);
+  if (stored && must_store(actions)) stored = co_await store_promises(actions, content.get());
+  if (!stored) co_return stored;
+
+  const bool is_leader_timeout = std::holds_alternative<raft::LeaderTimeout>(event);
+  event_log_->stepped(is_leader_timeout);
+  transfer_->drop_stale();
+  change_log(actions);
+  for (const raft::Message& message : actions.messages) send(message);
+  if (heir != 0 && !is_leader() && !is_leader_timeout && raft_->term() == term)
+    send({raft_->self(), heir, term, raft::TimeoutNow()});
+
+  update_parts(event, actions);
+  co_return apply_and_review(is_leader_timeout);
+}
+
+// Before the first entry. Returns false if the event must be ignored.
+Task<Result<bool>> Driver::enter_group(const raft::Event& event) {
+  const std::uint64_t cluster = membership_->join(event);
+  if (cluster == 0) co_return false;
+  const Versions versions{first_version, membership_->format_of(event)};
+  Result<void> done;
+  if (files_.cluster() == 0) done = co_await files_.set_cluster(cluster);
+  if (done && exceeds_files(versions)) done = co_await use_versions(versions);
+  if (!done) co_return failure(done.error());
+  co_return true;
+}
+
+void Driver::report(const raft::Event& event, const raft::Actions& actions) {
   if (observer_ != nullptr) observer_->stepped(event, actions);
   machine_.stepped(event, actions);
   mark_probes(event, actions);
-  if (is_proposal) machine_.proposed(actions.proposed);
-  const raft::Index unchanged = raft_->log().last_index() - actions.appended;
-  done = check_entries_after(unchanged);
-  is_writing_vote_ = true;
-  if (done && actions.vote) done = co_await files_.write_vote(*actions.vote);
-  is_writing_vote_ = false;
-  const std::uint32_t version = version_after(unchanged);
-  if (done && version > files_.data_version()) done = co_await use_data_version(version);
-  if (done && actions.restore) {
-    PICCOLO_ASSERT(content && content->snapshot() == *actions.restore,
-                   "the received content belongs to another snapshot");
-    done = co_await content->finish();
-    if (done && !std::exchange(progress_.is_loading, true)) tasks_->spawn(load_data());
-  }
-  if (!done) co_return done;
-  event_log_->stepped(is_leader_timeout);
-  transfer_->drop_stale();
-  perform(actions);
-  if (!progress_.is_loading) {
-    PICCOLO_ASSERT(progress_.applied >= raft_->log().base().index,
-                   "entries were dropped before they were applied");
-    PICCOLO_ASSERT(progress_.applied <= raft_->commit_index(),
-                   "an entry was applied that is not committed");
-    done = machine_.apply_committed();
-  }
-  machine_.step_ended(health_->review_if_due());
-  if (done && is_leader_timeout) {
-    membership_->review();
-  }
-  co_return done;
+  if (std::holds_alternative<raft::Propose>(event)) machine_.proposed(actions.proposed);
 }
 
 // Rare moments, at which simulations aim faults.
@@ -133,7 +140,40 @@ void Driver::mark_probes(const raft::Event& event, const raft::Actions& actions)
   if (body_of<raft::TimeoutNow>(event) != nullptr) probes.reached("asked to lead");
 }
 
-void Driver::perform(const raft::Actions& actions) {
+bool Driver::must_store(const raft::Actions& actions) const {
+  return actions.vote || actions.restore || digests_->standing() != files_.standing() ||
+         exceeds_files(versions_after(raft_->log().last_index() - actions.appended));
+}
+
+// `content` is that of a snapshot that has arrived.
+Task<Result<void>> Driver::store_promises(const raft::Actions& actions, SnapshotWriter* content) {
+  if (actions.vote) {
+    is_writing_vote_ = true;
+    const Result<void> written = co_await files_.write_vote(*actions.vote);
+    is_writing_vote_ = false;
+    if (!written) co_return written;
+    durable_vote_ = *actions.vote;
+  }
+  const Versions versions = versions_after(raft_->log().last_index() - actions.appended);
+  if (exceeds_files(versions)) {
+    const Result<void> raised = co_await use_versions(versions);
+    if (!raised) co_return raised;
+  }
+  if (actions.restore) digests_->will_be_replaced();
+  if (digests_->standing() != files_.standing()) {
+    const Result<void> written = co_await files_.write_standing(digests_->standing());
+    if (!written) co_return written;
+  }
+  if (!actions.restore) co_return Result<void>();
+  PICCOLO_ASSERT(content != nullptr && content->snapshot() == *actions.restore,
+                 "the received content belongs to another snapshot");
+  const Result<void> finished = co_await content->finish();
+  digests_->will_be_replaced();  // again, because an earlier load may have ended meanwhile
+  if (finished && !std::exchange(progress_.is_loading, true)) tasks_->spawn(load_data());
+  co_return finished;
+}
+
+void Driver::change_log(const raft::Actions& actions) {
   bool has_configuration = false;
   if (actions.drop_from != 0) {
     files_.drop_from(actions.drop_from);
@@ -150,15 +190,20 @@ void Driver::perform(const raft::Actions& actions) {
     membership_->use_configuration();
     abilities_->review();
   }
-  for (const raft::Message& message : actions.messages) {
-    if (observer_ != nullptr) observer_->sent(message);
-    if (std::holds_alternative<raft::InstallSnapshot>(message.body)) {
-      tasks_->spawn(transfer_->send(std::make_shared<raft::Message>(message)));
-    } else {
-      const bool is_sent = links_->send(message);
-      if (!is_sent) links_->send_back(message);
-    }
+}
+
+void Driver::send(const raft::Message& message) {
+  PICCOLO_ASSERT(durable_vote_ == raft_->vote(),
+                 "a message would leave before the vote is durable");
+  if (observer_ != nullptr) observer_->sent(message);
+  if (std::holds_alternative<raft::InstallSnapshot>(message.body)) {
+    tasks_->spawn(transfer_->send(std::make_shared<raft::Message>(message)));
+  } else if (!links_->send(message)) {
+    links_->send_back(message);
   }
+}
+
+void Driver::update_parts(const raft::Event& event, const raft::Actions& actions) {
   if (actions.read) machine_.reads_confirmed(actions.read->index);
   if (actions.restart_timers) {
     timers_.restart();
@@ -166,11 +211,26 @@ void Driver::perform(const raft::Actions& actions) {
     machine_.expire_requests();
   }
   check_role();
-  membership_->stepped();
+  membership_->stepped(event);
+}
+
+Result<void> Driver::apply_and_review(bool is_leader_timeout) {
+  Result<void> applied;
+  if (!progress_.is_loading) {
+    PICCOLO_ASSERT(progress_.applied >= raft_->log().base().index,
+                   "entries were dropped before they were applied");
+    PICCOLO_ASSERT(progress_.applied <= raft_->commit_index(),
+                   "an entry was applied that is not committed");
+    applied = machine_.apply_committed();
+  }
+  machine_.step_ended(health_->review_if_due());
+  if (applied && is_leader_timeout) membership_->review();
+  return applied;
 }
 
 void Driver::check_role() {
   if (is_leader() && std::exchange(last_led_, raft_->term()) != raft_->term()) {
+    steady_time_->elected();
     machine_.elected();
     env_.probes.reached("leader elected");
     if (observer_ != nullptr) observer_->became_leader(raft_->term());
@@ -220,30 +280,11 @@ void Driver::applied(raft::Position at, const raft::Entry& entry, std::uint64_t 
   if (observer_ != nullptr) observer_->applied({at, site_hash(*entry.data), digest.value_or(0)});
 }
 
-std::uint32_t Driver::version_to_write() const {
-  return std::max({files_.data_version(), machine_.data_version(), abilities_->common_version()});
-}
-
-// Of the data, and of the entries after this one.
-std::uint32_t Driver::version_after(raft::Index index) const {
-  if (files_.data_version() == settings_.version) return settings_.version;
-  std::uint32_t version = machine_.data_version();
-  while (index < raft_->log().last_index()) {
-    const raft::Entry& entry = raft_->log()[++index];
-    if (entry.kind == raft::Entry::Kind::command)
-      version = std::max(version, machine_.version_of(*entry.data));
-  }
-  return std::min(version, settings_.version);
-}
-
-// Before an entry of this version is stored or sent.
-Task<Result<void>> Driver::use_data_version(std::uint32_t version) {
-  const Result<void> done = co_await files_.raise_data_version(version, raft_->vote());
-  if (!done) co_return done;
-  env_.probes.reached("data version raised");
-  env_.log.info("This member uses data version {} from now on, and refuses older members", version);
-  health_->review();
-  co_return done;
+// While a snapshot replaces the log, the entry may be gone.
+void Driver::digest_found() {
+  const std::optional<std::uint64_t> digest = machine_.digest();
+  if (digest && progress_.applied >= raft_->log().base().index)
+    digests_->applied(raft_->log().at(progress_.applied), *digest);
 }
 
 Task<void> Driver::load_data() {
@@ -252,6 +293,7 @@ Task<void> Driver::load_data() {
   if (!loaded) co_return;
   progress_.is_loading = false;
   machine_.loaded();
+  digests_->loaded();
   const std::optional<std::uint64_t> digest = machine_.digest();
   if (digest) digests_->applied(files_.snapshot().last_included, *digest);
   membership_->use_configuration();

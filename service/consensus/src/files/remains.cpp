@@ -56,6 +56,8 @@ Task<Result<RecordLog::Extent>> cut_log(Storage& storage, const std::vector<Foun
 }  // namespace
 
 Task<Result<raft::Stored>> ServerFiles::open_remains() {
+  const Result<raft::Vote> vote = co_await vote_file_.inspect();
+  if (!vote && vote.error() == Errc::foreign_data) co_return vote_failed(vote.error());
   const Result<void> done = co_await open_snapshots();
   if (!done) co_return failure(done.error());
   // Only this notices entries that have vanished.

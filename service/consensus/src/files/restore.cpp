@@ -14,13 +14,14 @@ namespace piccolo::store {
 namespace {
 
 Task<Result<void>> copy(SnapshotReader& from, SnapshotWriter& to,
-                        const std::function<std::string(std::string_view)>& append) {
+                        const std::function<std::string(std::string&)>& edit) {
   for (;;) {
     const Result<std::vector<std::byte>> slice = co_await from.next();
     if (!slice) co_return failure(slice.error());
-    const std::string more = append({reinterpret_cast<const char*>(slice->data()), slice->size()});
+    std::string bytes(reinterpret_cast<const char*>(slice->data()), slice->size());
+    const std::string more = edit(bytes);
     Result<void> written;
-    if (!slice->empty()) written = co_await to.write(*slice);
+    if (!bytes.empty()) written = co_await to.write(std::as_bytes(std::span(bytes)));
     if (written && !more.empty()) written = co_await to.write(std::as_bytes(std::span(more)));
     if (!written || slice->empty()) co_return written;
   }
@@ -28,9 +29,14 @@ Task<Result<void>> copy(SnapshotReader& from, SnapshotWriter& to,
 
 }  // namespace
 
-// The identity is written last: `open` refuses a folder that has a log or snapshots without it.
 Task<Result<void>> ServerFiles::restore_with(
     std::string address, std::function<std::string(std::string_view slice)> append) {
+  return restore_edited(std::move(address), std::move(append));
+}
+
+// The identity is written last: `open` refuses a directory that has a log or snapshots without it.
+Task<Result<void>> ServerFiles::restore_edited(
+    std::string address, std::function<std::string(std::string& slice)> edit) {
   const std::string path(backup_path);
   Result<SnapshotReader> backup = co_await SnapshotReader::open(env_.storage, path);
   if (!backup) co_return failure(backup.error());
@@ -50,7 +56,7 @@ Task<Result<void>> ServerFiles::restore_with(
   snapshot.last_included = last;
   snapshot.configuration.servers.push_back({identity.id, std::move(address), true});
   SnapshotWriter writer(*this, std::move(snapshot));
-  done = co_await copy(*backup, writer, append);
+  done = co_await copy(*backup, writer, edit);
   if (done) done = co_await writer.finish();
   if (done) done = co_await join(identity);
   co_return done;

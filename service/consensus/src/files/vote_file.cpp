@@ -23,9 +23,15 @@ namespace {
 constexpr std::array<std::string_view, 6> vote_formats{"piccolo vote 001", "piccolo vote 002",
                                                        "piccolo vote 003", "piccolo vote 004",
                                                        "piccolo vote 005", "piccolo vote 006"};
-// Earlier releases of the store take this for a newer format. So they refuse the directory, instead
-// of repairing it.
-constexpr std::string_view application_format = "piccolo vote 901";
+// For each format of the replication library. Earlier releases of the store take these for newer
+// formats. So they refuse the directory, instead of repairing it.
+constexpr std::array<std::string_view, 2> application_formats{"piccolo vote 901",
+                                                              "piccolo vote 902"};
+
+// One of these texts is at `standing_place`, or zeros if none has been written.
+constexpr std::array<std::string_view, 4> standing_texts{"data: own       ", "data: copy      ",
+                                                         "data: own, wrong", "data: copy wrong"};
+constexpr std::uint64_t standing_place = 2048;
 
 struct VoteContent {
   raft::Vote vote;
@@ -35,9 +41,13 @@ struct VoteContent {
 };
 
 struct Copy {
-  std::array<char, application_format.size()> format{};
+  std::array<char, application_formats[0].size()> format{};
   std::uint64_t checksum = 0;  // of the content
   VoteContent content;
+};
+
+struct FoundVote : VoteContent {
+  std::uint32_t format = 1;
 };
 
 // Each has a page of its own.
@@ -52,45 +62,62 @@ std::uint64_t checksum_of(const Copy& copy, bool is_of_store) noexcept {
   return checksum(bytes.subspan(offsetof(Copy, content)));
 }
 
-Result<VoteContent> vote_in(std::span<const std::byte> bytes) {
+Result<FoundVote> vote_in(std::span<const std::byte> bytes) {
   const auto has_format = [bytes](std::string_view format) {
     return !complaint_about_format(bytes, format);
   };
   const auto* const format = std::ranges::find_if(vote_formats, has_format);
   const bool is_of_store = format != vote_formats.end();
-  if (!is_of_store && !has_format(application_format))
-    return failure(complaint_about_format(bytes, application_format));
+  const auto* const own_format = std::ranges::find_if(application_formats, has_format);
+  if (!is_of_store && own_format == application_formats.end())
+    return failure(complaint_about_format(bytes, application_formats.back()));
   Copy copy;
   if (bytes.size() < bytes_of_copy(is_of_store)) return failure(Errc::damaged_data);
   std::ranges::copy(bytes.first(bytes_of_copy(is_of_store)),
                     std::as_writable_bytes(std::span(&copy, 1)).begin());
   if (copy.checksum != checksum_of(copy, is_of_store)) return failure(Errc::damaged_data);
-  if (is_of_store)
-    copy.content.data_version = static_cast<std::uint64_t>(format - vote_formats.begin()) + 1;
-  return copy.content;
+  FoundVote found{copy.content};
+  if (is_of_store) {
+    found.data_version = static_cast<std::uint64_t>(format - vote_formats.begin()) + 1;
+  } else {
+    found.format = static_cast<std::uint32_t>(own_format - application_formats.begin()) + 1;
+  }
+  return found;
 }
 
 // A misdirected write leaves an old copy in its place, and the new one elsewhere in the file. The
-// result has the highest data version of all copies.
-Result<VoteContent> latest_vote_in(std::span<const std::byte> file) {
+// result has the highest data version and format of all copies.
+Result<FoundVote> latest_vote_in(std::span<const std::byte> file) {
   constexpr std::string_view name = "piccolo vote";
   const auto age = [](const raft::Vote& vote) { return std::pair(vote.term, vote.voted_for != 0); };
   const std::string_view text(reinterpret_cast<const char*>(file.data()), file.size());
-  std::optional<VoteContent> latest;
+  std::optional<FoundVote> latest;
+  std::uint32_t format = 1;
   std::uint64_t data_version = 0;
   std::size_t unknown = 0;
   for (std::size_t at = text.find(name); at != std::string_view::npos;
        at = text.find(name, at + 1)) {
-    const Result<VoteContent> found = vote_in(file.subspan(at));
+    const Result<FoundVote> found = vote_in(file.subspan(at));
     if (!found && found.error() == Errc::unknown_version) ++unknown;
     if (!found) continue;
     data_version = std::max(data_version, found->data_version);
+    format = std::max(format, found->format);
     if (!latest || age(found->vote) > age(latest->vote)) latest = *found;
   }
   if (!latest)
     return failure(unknown >= places.size() ? Errc::unknown_version : Errc::damaged_data);
   latest->data_version = data_version;
+  latest->format = format;
   return *latest;
+}
+
+VoteFile::Standing standing_in(std::span<const std::byte> file) noexcept {
+  const std::string_view text(reinterpret_cast<const char*>(file.data()), file.size());
+  for (unsigned flags = 0; flags < standing_texts.size(); ++flags) {
+    if (text.substr(standing_place).starts_with(standing_texts.at(flags)))
+      return {(flags & 1U) != 0, (flags & 2U) != 0};
+  }
+  return {};
 }
 
 }  // namespace
@@ -103,11 +130,12 @@ VoteFile::VoteFile(Storage& storage, std::string path, std::string application)
 }
 
 Result<raft::Vote> VoteFile::decode(std::span<const std::byte> file) {
-  const Result<VoteContent> found = latest_vote_in(file);
+  const Result<FoundVote> found = latest_vote_in(file);
   if (!found) return failure(found.error());
   owner_.assign(found->application.begin(), std::ranges::find(found->application, '\0'));
   if (owner_ != application_) return failure(Errc::foreign_data);
   data_version_ = std::max(data_version_, static_cast<std::uint32_t>(found->data_version));
+  format_ = std::max(format_, found->format);
   return found->vote;
 }
 
@@ -137,25 +165,45 @@ Task<Result<raft::Vote>> VoteFile::open() {
   if (!got) co_return failure(got.error());
   const Result<raft::Vote> vote = decode(content);
   if (!vote) co_return vote;
+  standing_ = standing_in(content);
   // The process may have been killed before this vote was durable.
   const Result<void> durable = co_await write(*vote);
   if (!durable) co_return failure(durable.error());
   co_return vote;
 }
 
-Task<Result<void>> VoteFile::write(raft::Vote vote) { return write_copies(vote, data_version_); }
+Task<Result<void>> VoteFile::write(raft::Vote vote) {
+  return write_copies(vote, data_version_, format_);
+}
 
 Task<Result<void>> VoteFile::raise_data_version(std::uint32_t version, raft::Vote vote) {
-  const Result<void> done = co_await write_copies(vote, version);
+  const Result<void> done = co_await write_copies(vote, version, format_);
   if (done) data_version_ = version;
   co_return done;
 }
 
-Task<Result<void>> VoteFile::write_copies(raft::Vote vote, std::uint32_t version) {
+Task<Result<void>> VoteFile::raise_format(std::uint32_t format, raft::Vote vote) {
+  const Result<void> done = co_await write_copies(vote, data_version_, format);
+  if (done) format_ = format;
+  co_return done;
+}
+
+Task<Result<void>> VoteFile::write_standing(Standing standing) {
+  const std::string_view text =
+      standing_texts.at((standing.is_copy ? 1U : 0U) + (standing.is_outvoted ? 2U : 0U));
+  const Result<void> done =
+      co_await file_.write_and_sync(standing_place, std::as_bytes(std::span(text)));
+  if (done) standing_ = standing;
+  co_return done;
+}
+
+Task<Result<void>> VoteFile::write_copies(raft::Vote vote, std::uint32_t version,
+                                          std::uint32_t format) {
   const bool is_of_store = application_.empty();
   Copy copy;
-  const std::string_view format = is_of_store ? vote_formats.at(version - 1) : application_format;
-  format.copy(copy.format.data(), copy.format.size());
+  const std::string_view name =
+      is_of_store ? vote_formats.at(version - 1) : application_formats.at(format - 1);
+  name.copy(copy.format.data(), copy.format.size());
   copy.content.vote = vote;
   copy.content.data_version = version;
   application_.copy(copy.content.application.data(), copy.content.application.size());

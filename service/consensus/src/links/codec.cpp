@@ -218,7 +218,8 @@ void fields(auto& codec, Is<raft::Message> auto& message) {
 
 void fields(auto& codec, Is<Hello> auto& hello) {
   auto& [cluster, server, fresh, client_address, instance, configured_at, members, data_version,
-         health, address, announced, request_bytes] = hello;
+         health, address, announced, request_bytes, format, held_version, hosts, first_host] =
+      hello;
   codec.number(cluster);
   codec.number(server);
   codec.flag(fresh);
@@ -227,7 +228,7 @@ void fields(auto& codec, Is<Hello> auto& hello) {
 
 void fields(auto& codec, Is<MemberHealth> auto& health) {
   auto& [used_version, quota_bytes, can_write, leads, applied, digest, same_data, is_outvoted,
-         contention, is_behind] = health;
+         contention, is_behind, used_format, is_copy, founding_hosts] = health;
   codec.number(used_version);
   codec.number(quota_bytes);
   codec.flag(can_write);
@@ -260,6 +261,37 @@ void fields_of_version_5(auto& codec, Is<Hello> auto& hello) {
   codec.number(hello.announced.client_port);
   codec.number(hello.announced.sentinel_port);
   codec.number(hello.request_bytes);
+}
+
+// It repeats the three fields that `for_older_members` changes.
+void fields_of_version_9(auto& codec, Is<Hello> auto& hello) {
+  codec.number(hello.data_version);
+  fields(codec, hello.health.applied);
+  codec.number(hello.health.digest);
+  codec.number(hello.format);
+  codec.number(hello.held_version);
+  codec.number(hello.hosts);
+  codec.number(hello.first_host);
+  codec.number(hello.health.used_format);
+  codec.flag(hello.health.is_copy);
+  codec.number(hello.health.founding_hosts);
+}
+
+// An older leader raises the version as soon as all members know it, and older members compare the
+// digests of all who announce their own version.
+Hello for_older_members(Hello hello) {
+  hello.data_version = hello.held_version;
+  hello.health.applied = {};
+  hello.health.digest = 0;
+  return hello;
+}
+
+void fields_before_version_7(auto& codec, Is<Hello> auto& hello, std::uint16_t version) {
+  fields(codec, hello);
+  if (version >= 2) fields_of_version_2(codec, hello);
+  if (version >= 3) fields_of_version_3(codec, hello);
+  if (version >= 4) fields_of_version_4(codec, hello);
+  if (version >= 5) fields_of_version_5(codec, hello);
 }
 
 // The text of these two comes last, and from elsewhere.
@@ -311,12 +343,18 @@ void encode(std::string& to, const Introduction& introduction) {
   if (!introduction.application.empty()) encoder.text(introduction.application);
   encoder.number(introduction.versions.oldest);
   encoder.number(introduction.versions.newest);
-  fields(encoder, introduction.hello);
-  if (introduction.versions.newest >= 2) fields_of_version_2(encoder, introduction.hello);
-  if (introduction.versions.newest >= 3) fields_of_version_3(encoder, introduction.hello);
-  if (introduction.versions.newest >= 4) fields_of_version_4(encoder, introduction.hello);
-  if (introduction.versions.newest >= 5) fields_of_version_5(encoder, introduction.hello);
-  if (introduction.versions.newest >= 7) encoder.time(introduction.clock);
+  const Hello& hello = introduction.hello;
+  const std::uint16_t version = introduction.versions.newest;
+  if (version >= 9 && hello.held_version != 0 && hello.held_version < hello.data_version) {
+    const Hello held = for_older_members(hello);
+    fields_before_version_7(encoder, held, version);
+  } else {
+    fields_before_version_7(encoder, hello, version);
+  }
+  if (version >= 7) encoder.time(introduction.clock);
+  if (version < 9) return;
+  fields_of_version_9(encoder, hello);
+  encoder.time(introduction.wall_clock);
 }
 
 void encode(std::string& to, const raft::Message& message) {
@@ -355,12 +393,12 @@ std::optional<Introduction> decode(std::string_view bytes) {
                   read.versions.oldest <= read.versions.newest);
   if (decoder.failed()) return std::nullopt;
   if (!read.versions.overlap(ProtocolVersions())) return read;
-  fields(decoder, read.hello);
-  if (read.versions.newest >= 2) fields_of_version_2(decoder, read.hello);
-  if (read.versions.newest >= 3) fields_of_version_3(decoder, read.hello);
-  if (read.versions.newest >= 4) fields_of_version_4(decoder, read.hello);
-  if (read.versions.newest >= 5) fields_of_version_5(decoder, read.hello);
+  fields_before_version_7(decoder, read.hello, read.versions.newest);
   if (read.versions.newest >= 7) decoder.time(read.clock);
+  if (read.versions.newest >= 9) {
+    fields_of_version_9(decoder, read.hello);
+    decoder.time(read.wall_clock);
+  }
   decoder.require(read.hello.announced.host.size() <= client_address_max);
   decoder.require(read.hello.server != 0 && read.hello.client_address.size() <= client_address_max);
   // A later version may add something at the end.

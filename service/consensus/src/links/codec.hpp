@@ -22,8 +22,9 @@ struct Introduction {
       : versions(own), hello(std::move(self)) {}
   std::string application;  // empty for the store
   ProtocolVersions versions;
-  Hello hello;        // only read if the versions overlap with ours
-  Duration clock{0};  // `Links::now` of the sender
+  Hello hello;             // only read if the versions overlap with ours
+  Duration clock{0};       // `Links::now` of the sender
+  Duration wall_clock{0};  // of the sender, since 1970
 };
 
 // A message that is answered. Its number is unique on the connection.

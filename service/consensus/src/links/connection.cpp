@@ -36,7 +36,14 @@ void Connection::add_hello() {
   Introduction introduction(self_, versions());
   introduction.application = options_.application;
   introduction.clock = deadline_clock_.now().time_since_epoch();
+  introduction.wall_clock = env_.clock.wall_now().time_since_epoch();
   add(FrameKind::hello, introduction);
+}
+
+std::optional<WallTime> Connection::wall_clock_of_peer() const noexcept {
+  if (version() < 9) return std::nullopt;
+  const Duration sent = std::clamp(peer_.wall_clock, Duration(0), Duration::max() / 4 * 3);
+  return WallTime(sent + (env_.clock.now() - hello_arrived_at_));
 }
 
 // When the last hello arrived, the peer's clock was at least at the time in it. This clock may run
@@ -50,11 +57,14 @@ TimePoint Connection::set_deadline(ForwardedRequest& request, Duration lifetime)
 }
 
 // A server of protocol 2 would skip the commands that it does not know. It does not read
-// `used_version`, but it reports versions that it does not speak.
+// `used_version`, but it reports versions that it does not speak. The same goes for protocol 8 and
+// `used_format`.
 ProtocolVersions Connection::versions() const noexcept {
   ProtocolVersions own = options_.versions;
   if (self_.health.used_version > 1)
     own.oldest = std::clamp<std::uint16_t>(3, own.oldest, own.newest);
+  if (self_.health.used_format > 1)
+    own.oldest = std::clamp<std::uint16_t>(9, own.oldest, own.newest);
   return own;
 }
 
@@ -66,6 +76,8 @@ Conflict Connection::conflict() const noexcept {
   if (!versions().overlap(peer_.versions)) return Conflict::versions;
   if (peer.data_version < self_.health.used_version) return Conflict::versions;
   if (self_.data_version < peer.health.used_version) return Conflict::versions;
+  if (peer.format < self_.health.used_format || self_.format < peer.health.used_format)
+    return Conflict::versions;
   if (differ(peer.cluster, self_.cluster)) return Conflict::clusters;
   const bool is_copy = peer.server == self_.server && differ(peer.instance, self_.instance);
   return is_copy ? Conflict::identity : Conflict::none;
@@ -93,6 +105,16 @@ std::string Connection::describe_conflict() const {
         return fmt::format(
             "uses data version {} but this member knows only {}; upgrade this member",
             peer.health.used_version, self_.data_version);
+      }
+      if (peer.server != 0 && peer.format < self_.health.used_format) {
+        return fmt::format(
+            "knows only format {} but the {} uses {}; build that member with a newer Piccolo",
+            peer.format, options_.terms.service, self_.health.used_format);
+      }
+      if (self_.format < peer.health.used_format) {
+        return fmt::format(
+            "uses format {} but this member knows only {}; build this member with a newer Piccolo",
+            peer.health.used_format, self_.format);
       }
       return fmt::format(
           "supports protocol versions {} to {}, this member {} to {}; upgrade {} member",

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -41,6 +42,8 @@ class Connection {
   std::uint16_t version() const noexcept {
     return std::min(options_.versions.newest, peer_.versions.newest);
   }
+  // See `Links::wall_clock_of`.
+  std::optional<WallTime> wall_clock_of_peer() const noexcept;
   // Sets the deadline of a request, if the peer knows those. Returns `ForwardResult::open_until`.
   TimePoint set_deadline(ForwardedRequest& request, Duration lifetime) const noexcept;
   // Whether these servers must refuse each other; and in words, with what to do about it.

@@ -186,6 +186,15 @@ const Hello* Links::hello_of(raft::ServerId server) const {
   return connection == nullptr ? nullptr : &connection->peer();
 }
 
+std::optional<WallTime> Links::wall_clock_of(raft::ServerId server) const {
+  std::optional<WallTime> latest;
+  if (const Impl::Member* const member = impl_->member_with(server))
+    latest = member->connection->wall_clock_of_peer();
+  if (const Connection* const connection = impl_->connection_from(server))
+    latest = std::max(latest, connection->wall_clock_of_peer());
+  return latest;
+}
+
 bool Links::send(const raft::Message& message) { return impl_->send(message); }
 
 bool Links::send_back(const raft::Message& message) { return impl_->send_back(message); }

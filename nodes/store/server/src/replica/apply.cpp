@@ -65,9 +65,9 @@ void Replica::finish_entry() {
   driver_.applied(at, entry, data_.keyspace.work() - applying_.work_before);
 }
 
-std::uint32_t Replica::version_of(std::string_view entry) const {
+consensus::Versions Replica::versions_of(std::string_view entry) const {
   EntryHeader header;
-  return parse_entry_header(entry, header).value_or(0) > 0 ? header.version : first_data_version;
+  return {parse_entry_header(entry, header).value_or(0) > 0 ? header.version : first_data_version};
 }
 
 // Data that stays near the quota crosses it again and again.

@@ -28,6 +28,7 @@ Task<void> Replica::backup(Stream& client, Reply& replies) {
     env_.log.warn("No backup: the disk has no space for a snapshot");
     co_return replies.error("DISKFULL The disk has no space for a snapshot.");
   }
+  driver_.warn_of_disputed_backup();
   Result<SnapshotReader> reader = co_await driver_.files().read_snapshot();
   if (!reader) co_return replies.error(fmt::format("ERR {}", in_words(reader.error())));
   const Endpoint peer = client.remote_endpoint();

@@ -26,7 +26,7 @@ Proposals::Proposals(const ReplicaParts& parts, WaitingCommands& waiting, Sliced
       driver_(parts.driver),
       progress_(parts.driver.progress()),
       raft_(parts.driver.raft()),
-      links_(parts.driver.links()),
+      clock_(parts.driver.steady_time()),
       steps_(parts.driver),
       data_(parts.data),
       waiting_(waiting),
@@ -42,11 +42,23 @@ void Proposals::elected() {
   elected_at_ = env_.clock.now();
   own_first_ = raft_.log().last_index();
   last_header_ = {0, elected_at_};
-  clock_.elected(elected_at_);
 }
 
 void Proposals::applied(raft::Index index) noexcept {
-  if (index == own_first_) clock_.inherited(data_.keyspace.time_ms());
+  if (index == own_first_) inherited_ms_ = data_.keyspace.time_ms();
+}
+
+// The fraction of a millisecond counts for the next header.
+std::int64_t Proposals::uncounted_ms(TimePoint now) const noexcept {
+  return clock_.uncounted(now) / std::chrono::milliseconds(1);
+}
+
+// From when on a header has this store time. `TimePoint::max()` if that is years from now.
+TimePoint Proposals::moment_of(std::int64_t time_ms) const noexcept {
+  constexpr std::int64_t far_ms = std::int64_t{1} << 40U;
+  const std::int64_t sum = time_ms - inherited_ms_;
+  if (sum > far_ms) return TimePoint::max();
+  return clock_.moment_of(std::chrono::milliseconds(std::max(sum, -far_ms)));
 }
 
 // ---- entries ----
@@ -72,7 +84,7 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
   if (version > first_data_version) {
     proposing_.header = {
         version,
-        clock_.elapsed_ms(now),
+        uncounted_ms(now),
         wall_ms_of(env_.clock),
         abilities_.quota_bytes(),
         abilities_.request_bytes(),
@@ -131,7 +143,7 @@ void Proposals::proposed(raft::Index index) {
   if (index == 0) {
     no_tick_before_ = saturating_add(env_.clock.now(), config_.heartbeat);
   } else if (proposing_.header) {
-    clock_.count(proposing_.header->elapsed_ms);
+    clock_.count(std::chrono::milliseconds(proposing_.header->elapsed_ms));
     last_header_ = {index, env_.clock.now()};
     if (!proposing_.scripts.empty())
       observer_->ran_scripts(proposing_.scripts, {index, raft_.term()}, true);
@@ -144,7 +156,7 @@ void Proposals::proposed(raft::Index index) {
 TimePoint Proposals::next_expiry() const {
   if (raft_.role() != raft::Role::leader || progress_.applied < own_first_) return TimePoint::max();
   const std::optional<std::int64_t> expiry = data_.keyspace.next_expiry_ms();
-  return expiry ? clock_.moment_of(*expiry) : TimePoint::max();
+  return expiry ? moment_of(*expiry) : TimePoint::max();
 }
 
 // Only one header is on its way, so ticks cannot pile up while nothing is committed.
@@ -188,8 +200,9 @@ void Proposals::execute_reads() {
   TimePoint arrived_before = TimePoint::max();
   if (raft_.role() == raft::Role::leader && progress_.applied >= own_first_) {
     const TimePoint now = env_.clock.now();
-    data_.keyspace.set_present(clock_.time_at(now) - data_.keyspace.time_ms(),
-                               wall_ms_of(env_.clock));
+    const std::int64_t present_ms =
+        inherited_ms_ + clock_.counted() / std::chrono::milliseconds(1) + uncounted_ms(now);
+    data_.keyspace.set_present(present_ms - data_.keyspace.time_ms(), wall_ms_of(env_.clock));
     if (health_.store_can_write())
       arrived_before = std::max(next_expiry(), now - config_.leader_timeout);
   }
@@ -201,40 +214,6 @@ void Proposals::execute_reads() {
     if (has_read_paused_) return;
   }
   if (waiting_.has_reads_up_to(progress_.applied)) env_.probes.reached("read waits for a tick");
-}
-
-// ---- the clocks of the other members ----
-
-void Proposals::check_clocks() {
-  if (raft_.role() != raft::Role::leader || !data_.keyspace.next_expiry_ms())
-    return clock_check_.clear();
-  const Duration gain = clock_check_.take_gain(raft_.configuration().majority(), env_.clock.now());
-  if (gain > Duration(0)) env_.probes.reached("store time held back");
-  clock_.hold_back(gain);
-  for (const raft::Server& server : raft_.configuration().servers) {
-    if (!server.votes || server.id == raft_.self() || links_.hello_of(server.id) == nullptr)
-      continue;
-    if (asked_for_clock_.insert(server.id).second) steps_.spawn(ask_for_clock(server.id));
-  }
-}
-
-Task<void> Proposals::ask_for_clock(raft::ServerId server) {
-  ClockReading reading;
-  reading.asked = env_.clock.now();
-  const ForwardResult result =
-      co_await links_.forward(server, false, consensus::clock_request, 1, 2);
-  reading.answered = env_.clock.now();
-  asked_for_clock_.erase(server);
-  ReplyValue value;
-  const Hello* const hello = links_.hello_of(server);
-  if (hello == nullptr || !parse_reply(result.replies, value) ||
-      value.type != ReplyValue::Type::integer)
-    co_return;
-  reading.instance = hello->instance;
-  // Limited, so that no difference can overflow.
-  constexpr std::int64_t limit = std::int64_t{1} << 61U;
-  reading.clock = Duration(std::clamp(value.integer, -limit, limit));
-  clock_check_.add(server, reading);
 }
 
 }  // namespace piccolo::store

@@ -6,14 +6,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "piccolo/node/store/entry_header.hpp"
-#include "replica/clock_check.hpp"
 #include "replica/parts.hpp"
 #include "replica/script_runner.hpp"
-#include "replica/store_clock.hpp"
 #include "replica/waiting_commands.hpp"
 
 namespace piccolo::store {
@@ -37,15 +34,13 @@ class Proposals {
   // Those that are confirmed, with the present time.
   void execute_reads();
 
-  // Periodically: holds the store time back if this clock is faster than those of the majority.
-  void check_clocks();
-
  private:
   std::shared_ptr<const std::string> entry_of_scripts(std::optional<DraftedBatch> drafted);
   bool is_turn_of_scripts() const;
   TimePoint next_expiry() const;
   TimePoint next_tick() const;
-  Task<void> ask_for_clock(raft::ServerId server);
+  std::int64_t uncounted_ms(TimePoint now) const noexcept;
+  TimePoint moment_of(std::int64_t time_ms) const noexcept;
 
   Env& env_;
   const StoreConfig& config_;
@@ -54,7 +49,7 @@ class Proposals {
   const consensus::Driver& driver_;
   const consensus::Progress& progress_;
   const raft::Raft& raft_;
-  consensus::Links& links_;
+  consensus::SteadyClock& clock_;
   consensus::Steps& steps_;
   AppliedData& data_;
   WaitingCommands& waiting_;
@@ -73,9 +68,7 @@ class Proposals {
     raft::Index index = 0;
     TimePoint at;
   } last_header_;
-  StoreClock clock_;
-  ClockCheck clock_check_{config_.leader_timeout};
-  std::set<raft::ServerId> asked_for_clock_;
+  std::int64_t inherited_ms_ = 0;  // the store time before its first entry
   struct Proposal {
     std::optional<EntryHeader> header;
     bool is_tick = false;

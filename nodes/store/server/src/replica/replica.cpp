@@ -79,7 +79,7 @@ void Replica::not_leading() {
 }
 
 void Replica::step_ended(bool is_periodic) {
-  if (is_periodic) proposals_->check_clocks();
+  if (is_periodic) driver_.steady_time().check_drift(data_.keyspace.next_expiry_ms().has_value());
   proposals_->plan_tick();
 }
 

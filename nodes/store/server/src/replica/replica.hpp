@@ -79,8 +79,8 @@ class Replica final : public Database, private consensus::Machine, private Waiti
   void not_leading() override;
   Result<void> apply_committed() override;
   void step_ended(bool is_periodic) override;
-  std::uint32_t data_version() const override { return data_.keyspace.data_version(); }
-  std::uint32_t version_of(std::string_view entry) const override;
+  consensus::Versions versions() const override { return {data_.keyspace.data_version()}; }
+  consensus::Versions versions_of(std::string_view entry) const override;
   std::optional<std::uint64_t> digest() const override { return data_.keyspace.digest(); }
   bool is_busy() const override { return work_->is_paused(); }
   Task<Result<void>> until_idle() override { return work_->until_finished(); }

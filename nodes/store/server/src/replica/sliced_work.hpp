@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <functional>
 
+#include "piccolo/consensus/detail/side_stack.hpp"
 #include "piccolo/core/changes.hpp"
 #include "replica/parts.hpp"
-#include "replica/side_stack.hpp"
 
 namespace piccolo::store {
 
@@ -48,7 +48,8 @@ class SlicedWork {
   const Sizes& sizes_;
   consensus::Steps& steps_;
   Keyspace& keyspace_;
-  SideStack stack_;
+  // Lua nests 200 calls of C functions at most, and JSON 1,000 levels.
+  consensus::SideStack stack_{std::size_t{4} << 20U};
   Changes finished_;
   int waiting_ = 0;
   bool may_pause_ = false;  // the work runs

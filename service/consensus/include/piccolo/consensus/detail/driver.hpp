@@ -27,6 +27,7 @@
 #include "piccolo/consensus/detail/parts.hpp"
 #include "piccolo/consensus/detail/snapshot_transfer.hpp"
 #include "piccolo/consensus/detail/snapshots.hpp"
+#include "piccolo/consensus/detail/steady_clock.hpp"
 #include "piccolo/consensus/detail/timers.hpp"
 #include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/metrics.hpp"
@@ -65,6 +66,8 @@ class Driver final : public Steps, private LinkHandler {
   void wake() { events_.try_send(raft::Durable()); }
   // The machine has applied the next entry. `work` estimates the cost of replaying it.
   void applied(raft::Position at, const raft::Entry& entry, std::uint64_t work);
+  // `Machine::digest` has become known without a new entry.
+  void digest_found();
   // Logs that this member must stop because an entry has `what`, and returns the error.
   Result<void> refuse_entry(raft::Index index, std::string_view what);
 
@@ -87,9 +90,13 @@ class Driver final : public Steps, private LinkHandler {
   const EventLog& event_log() const noexcept { return *event_log_; }
   Snapshots& snapshots() const noexcept { return *snapshots_; }
   Health& health() const noexcept { return *health_; }
-  // The data version of the leader's next entry. As soon as an entry of a version is in the log, it
-  // may get committed.
+  SteadyClock& steady_time() const noexcept { return *steady_time_; }
+  // The data version and the format of the leader's next entry. As soon as an entry of a version is
+  // in the log, it may get committed.
   std::uint32_t version_to_write() const;
+  std::uint32_t format_to_write() const;
+  // Whether some member holds these two where they are. That does not apply to a new group.
+  bool are_versions_held() const;
 
   // ---- for operators; see status.cpp ----
 
@@ -99,6 +106,9 @@ class Driver final : public Steps, private LinkHandler {
   std::string_view part_of(const MemberStatus& member) const;
   // "self", "connected", or why it is not connected.
   std::string_view state_of(const MemberStatus& member) const;
+  // Call it for each backup. Logs and returns a warning if the data may be wrong, and otherwise
+  // returns an empty string.
+  std::string_view warn_of_disputed_backup() const;
 
  private:
   // driver.cpp
@@ -107,20 +117,31 @@ class Driver final : public Steps, private LinkHandler {
 
   // hand_over.cpp
   Task<void> hand_over();
+  raft::ServerId heir_after_removal() const;
 
   // step.cpp
   void timer_expired(raft::Event event);
   Task<void> step_forever();
   Task<Result<void>> step(raft::Event event);
   bool complete(raft::Event& event);
+  Task<Result<bool>> enter_group(const raft::Event& event);
+  void report(const raft::Event& event, const raft::Actions& actions);
   void mark_probes(const raft::Event& event, const raft::Actions& actions) const;
-  void perform(const raft::Actions& actions);
+  bool must_store(const raft::Actions& actions) const;
+  Task<Result<void>> store_promises(const raft::Actions& actions, SnapshotWriter* content);
+  void change_log(const raft::Actions& actions);
+  void send(const raft::Message& message);
+  void update_parts(const raft::Event& event, const raft::Actions& actions);
+  Result<void> apply_and_review(bool is_leader_timeout);
   Result<void> check_entries_after(raft::Index index);
   Task<void> watch_log();
   void check_role();
-  std::uint32_t version_after(raft::Index index) const;
-  Task<Result<void>> use_data_version(std::uint32_t version);
   Task<void> load_data();
+
+  // versions.cpp
+  Versions versions_after(raft::Index index) const;
+  bool exceeds_files(Versions versions) const noexcept;
+  Task<Result<void>> use_versions(Versions versions);
 
   // LinkHandler
   void received(raft::Message message) override;
@@ -155,10 +176,12 @@ class Driver final : public Steps, private LinkHandler {
   std::unique_ptr<EventLog> event_log_;
   std::unique_ptr<Snapshots> snapshots_;
   std::unique_ptr<Health> health_;
+  std::unique_ptr<SteadyClock> steady_time_;
 
   Scope* tasks_ = nullptr;  // while it runs
   Result<void> outcome_;
   Mailbox<Result<void>> ended_{1};
+  raft::Vote durable_vote_;
   bool is_writing_vote_ = false;
   raft::Term last_led_ = 0;
   DurationHistogram sync_times_;

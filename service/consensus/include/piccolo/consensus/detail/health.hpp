@@ -2,6 +2,8 @@
 
 // Whether this member and the others can write, and what a leader does that cannot.
 
+#include <algorithm>
+
 #include "piccolo/consensus/detail/abilities.hpp"
 #include "piccolo/consensus/detail/digest_check.hpp"
 #include "piccolo/consensus/detail/membership.hpp"
@@ -28,8 +30,17 @@ class Health {
   // As the leader sees it.
   bool is_majority_full() const noexcept { return is_majority_full_; }
   bool store_can_write() const { return can_write() && !is_majority_full_; }
-  // It is loading, or has not applied what its log had at the start or was committed a while ago.
-  bool is_behind() const noexcept { return progress_.is_loading || health_.is_behind; }
+  // A leader has said that the entries up to this one are committed.
+  void heard_of_commit(raft::Index index) noexcept;
+  // It is loading, or has not applied what its log had at the start or what any leader has
+  // committed a while ago. While the machine pauses, it is enough to have those entries.
+  bool is_behind() const noexcept {
+    return progress_.is_loading || progress_.applied < std::max(logged_at_start_, to_apply_);
+  }
+  // For the leader: whether this member lacks entries that were committed a while ago.
+  bool lacks_entries(raft::ServerId server) const noexcept {
+    return raft_.match_of(server) < long_committed_;
+  }
   // The connected voter that has the most entries and is not behind, or 0.
   raft::ServerId successor() const;
 
@@ -38,6 +49,7 @@ class Health {
   Contention contention_elsewhere() const noexcept { return contention_elsewhere_; }
 
  private:
+  void review_progress();
   void review_contention(TimePoint now);
   bool is_disk_stalled();
   void review_leadership();
@@ -48,6 +60,7 @@ class Health {
   const raft::Raft& raft_;
   const Links& links_;
   Steps& steps_;
+  const Machine& machine_;
   const Progress& progress_;
   Membership& membership_;
   Abilities& abilities_;
@@ -57,8 +70,13 @@ class Health {
   MemberHealth health_;  // as announced
   TimePoint next_review_;
   TimePoint next_digest_;
-  raft::Index to_apply_;  // see `is_behind`
+  raft::Index logged_at_start_;
+  raft::Index to_apply_ = 0;
+  // The latest committed entry that it has heard of: now, at the last digest, and at the one
+  // before.
+  raft::Index committed_ = 0;
   raft::Index committed_at_last_digest_ = 0;
+  raft::Index long_committed_ = 0;
   struct {
     raft::Index index = 0;
     TimePoint at;

@@ -25,6 +25,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -95,6 +96,9 @@ class Links {
   // The latest that this server has said about itself. Null if there is no connection with it,
   // whoever has opened it. Valid until the next await.
   const Hello* hello_of(raft::ServerId server) const;
+  // That server's wall clock according to its last hello, so it lags by the time that this took to
+  // arrive. Nothing if there is no connection, or if the server is too old to tell its time.
+  std::optional<WallTime> wall_clock_of(raft::ServerId server) const;
   // Tells all members, for example after this server has joined a cluster. The id must stay the
   // same, and `cluster` must not become 0 again. Members of different clusters refuse each other.
   void set_hello(Hello hello);

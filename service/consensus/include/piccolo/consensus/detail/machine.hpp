@@ -19,6 +19,12 @@
 
 namespace piccolo::consensus {
 
+// What the entries of a log may contain: see `Settings::version` and `Settings::format`.
+struct Versions {
+  std::uint32_t data = 1;
+  std::uint32_t format = 1;
+};
+
 class Machine {
  public:
   // The files are open, so all parts of the driver exist from now on.
@@ -57,12 +63,17 @@ class Machine {
 
   // ---- the state ----
 
-  // The data version of the entries that were applied.
-  virtual std::uint32_t data_version() const = 0;
-  // The data version of an entry with commands.
-  virtual std::uint32_t version_of(std::string_view entry) const = 0;
+  // Those of the entries that were applied.
+  virtual Versions versions() const = 0;
+  // Those of an entry with commands.
+  virtual Versions versions_of(std::string_view entry) const = 0;
   // A hash that is equal on all members after the same entry, or nothing if it is unknown.
   virtual std::optional<std::uint64_t> digest() const = 0;
+  // False while the digest may be about an earlier state than the one that was loaded.
+  virtual bool is_digest_current() const { return true; }
+  // Whether it applies no entries for the moment, because it takes a snapshot or compares its
+  // state.
+  virtual bool is_pausing() const { return false; }
 
   // ---- snapshots ----
 

@@ -48,7 +48,7 @@ class Membership {
   // must be ignored. It may then be posted again.
   std::uint64_t join(const raft::Event& event);
   // After each step of the core.
-  void stepped();
+  void stepped(const raft::Event& event);
   // After each `LeaderTimeout`: the leader begins the next change, and others check whether they
   // were removed.
   void review();
@@ -61,10 +61,12 @@ class Membership {
   static bool begins_log(const raft::Event& event);
   // The cluster of which this event makes a new server a member: that of its first entry. 0: none.
   std::uint64_t cluster_of(const raft::Event& event) const;
+  // The format of the group that this event begins: what all founders know, or the sender uses.
+  std::uint32_t format_of(const raft::Event& event) const;
   // The answer to a founder's `empty_request`.
   bool says_empty() const noexcept { return told_.fresh; }
   // If this member loses its disk, it creates a new store as soon as so many hosts are empty,
-  // including itself. 0 if it never does, because its `hosts` begins with another member.
+  // including itself. 0 if it never does, because another member would create it.
   std::size_t founding_hosts() const;
   bool is_fresh() const { return raft_.log().last_index() == 0; }
   // From the cluster, as far as it knows.
@@ -76,14 +78,19 @@ class Membership {
  private:
   // founding.cpp
   bool is_empty() const;
+  void describe_hosts();
+  const HostPort& founder() const;
   std::optional<raft::Configuration> empty_members() const;
+  void warn_if_nobody_founds();
   void found_if_possible();
   Task<void> found();
   Task<void> confirm_sender(std::shared_ptr<raft::Message> first);
 
   // membership.cpp
   void check_data(const MemberStatus& member);
+  std::uint32_t held_version() const;
   void adjust_members();
+  void post_change(raft::Configuration next);
   std::optional<raft::Configuration> next_configuration();
   bool is_successor(const MemberStatus& member, const raft::Server& server);
   bool is_removed() const;
@@ -105,6 +112,7 @@ class Membership {
 
   // member_command.cpp
   std::optional<raft::Configuration> wanted_change() const;
+  void begin_wanted_transfer();
   void forget_finished_requests(const raft::Configuration& next);
   bool has_majority_without(raft::ServerId removed) const;
 
@@ -119,6 +127,13 @@ class Membership {
   // What an operator has asked for, until it is done or this member no longer leads.
   std::vector<HostPort> added_;
   std::vector<HostPort> removed_;
+  bool is_change_posted_ = false;
+  struct Transfer {
+    raft::Term term = 0;
+    raft::ServerId to = 0;
+    bool is_wanted = false;
+    TimePoint not_before = TimePoint::min();
+  } transfer_;
   Hello told_;  // to the other members
   bool is_founding_ = false;
   enum class Joining : std::uint8_t { no, asking, confirmed } joining_ = Joining::no;
@@ -129,6 +144,8 @@ class Membership {
   std::vector<HostPort> guessed_;        // those of them that are not addresses of members
   std::set<raft::ServerId> superseded_;  // were connected where a new configuration had another
   std::map<raft::ServerId, TimePoint> former_members_;  // when each first answered for another
+  unsigned timeouts_without_founder_ = 0;
+  RareLine no_founder_{LogLevel::warn};
   RareLine lost_{LogLevel::warn};
   RareLine misled_{LogLevel::warn};
 };

@@ -26,6 +26,8 @@ struct Terms {
   std::string_view own_address = "`bind_host` or `bind_port`";
   std::string_view add_command = "`piccolo member add`";
   std::string_view restore_command = "`piccolo restore`";
+  std::string_view directory = "the `directory` in a member's configuration";
+  std::string_view changes = "writes";
 };
 
 struct Settings {
@@ -33,7 +35,7 @@ struct Settings {
   Terms terms;
 
   HostPort self;                // where it listens for the other members
-  std::vector<HostPort> hosts;  // the members of a new group; the first one creates it
+  std::vector<HostPort> hosts;  // the members of a new group
   std::string client_address;
   Hello::Announced announced;
 
@@ -44,6 +46,10 @@ struct Settings {
   std::size_t request_bytes = 0;
 
   std::uint32_t version = first_version;  // the newest data version that this member knows
+  // The same for the replication library's own format. The store has only format 1.
+  std::uint32_t format = first_version;
+  // While any member has this set, the data version and the format of an existing group stay.
+  bool holds_versions = false;
   // Older members cannot tell a founder whether they are still empty.
   std::uint32_t first_version_to_confirm_founding = first_version;
   // If this is false, digests are only compared between members with the same `version`.

@@ -17,7 +17,9 @@ class Snapshots {
 
   // After entries were applied.
   void take_if_due();
-  // Completes when the snapshot on disk has this entry. False if there is no space for one.
+  // Completes when the snapshot on disk has this entry. False if there is no space for one. It
+  // first waits as long as the last snapshot took, so that repeated requests leave time for
+  // commands.
   Task<bool> take_through(raft::Index index);
   // Replaces the data with that of the snapshot on disk, and again if that is replaced meanwhile.
   Task<Result<void>> load();
@@ -30,6 +32,7 @@ class Snapshots {
 
  private:
   std::uint64_t interval() const { return settings_.log_bytes + bytes_ / sizes_.snapshot_divisor; }
+  bool is_resting(raft::Index wanted) const;
   Task<void> take();
   Task<Result<void>> write();
   bool is_outdated(raft::Index last_included) const;
@@ -50,6 +53,7 @@ class Snapshots {
   std::uint64_t bytes_ = 0;
   bool has_failed_ = false;
   TimePoint not_before_;
+  TimePoint rested_at_;
   RareLine failures_{LogLevel::warn};
 };
 

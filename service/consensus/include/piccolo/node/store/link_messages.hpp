@@ -23,9 +23,11 @@ namespace piccolo::store {
 //   6: The replies to writes can end with marks for those that were put off.
 //   7: Each hello has the sender's clock, and `ForwardedRequest` has `deadline`.
 //   8: The same messages as in 7. These members know data version 6.
+//   9: Each hello has the sender's wall clock. `Hello` has `format`, `held_version`, `hosts` and
+//      `first_host`, and `MemberHealth` has `used_format`, `is_copy` and `founding_hosts`.
 struct ProtocolVersions {
   std::uint16_t oldest = 1;
-  std::uint16_t newest = 8;
+  std::uint16_t newest = 9;
 
   bool overlap(const ProtocolVersions& other) const noexcept {
     return oldest <= other.newest && other.oldest <= newest;
@@ -50,6 +52,10 @@ struct MemberHealth {
   Contention contention = Contention::none;  // among its own clients
   bool is_behind =
       false;  // it is loading its data, or applying entries that were committed long ago
+  std::uint32_t used_format = 1;  // like `used_version`, for `Hello::format`
+  // Its data came from another member's snapshot, and has not been confirmed since.
+  bool is_copy = false;
+  std::uint64_t founding_hosts = 0;  // so many empty hosts would make it create a group; 0: never
   bool operator==(const MemberHealth&) const = default;
 };
 
@@ -83,6 +89,13 @@ struct Hello {
   };
   Announced announced;
   std::uint64_t request_bytes = 0;  // the largest request that it has the memory for; 0: unknown
+  std::uint32_t format = 1;         // the newest format of the replication library that it knows
+  // Unless it is 0, this member holds the group at its present versions. Members before protocol 9
+  // are told that it only knows this data version.
+  std::uint32_t held_version = 0;
+  // Hashes of the set of addresses that it was started with, and of the first of them. 0: unknown.
+  std::uint64_t hosts = 0;
+  std::uint64_t first_host = 0;
   bool operator==(const Hello&) const = default;
 };
 

@@ -79,11 +79,15 @@ class ServerFiles {
   // It may return a further slice, which is written after that one.
   Task<Result<void>> restore_with(std::string address,
                                   std::function<std::string(std::string_view slice)> append);
+  // The same, but `edit` may also change each slice.
+  Task<Result<void>> restore_edited(std::string address,
+                                    std::function<std::string(std::string& slice)> edit);
   static constexpr std::string_view backup_path = "snapshots/backup";
 
   // Instead of `open`, in a copy of the directory of a stopped server: changes it so that the log
-  // ends before its first damage. Then `problem` names that place, or is empty. Ignores identity
-  // and vote. Fails as `open` if the snapshot is damaged or missing.
+  // ends before its first damage. Then `problem` names that place, or is empty. Ignores the
+  // identity, and only takes the owner from the vote, if that is intact. Fails as `open` if the
+  // snapshot is damaged or missing, or if the files belong to another application.
   Task<Result<raft::Stored>> open_remains();
 
   // After `damaged_data`, while no `ServerFiles` exists. The next `open` moves all files to
@@ -112,6 +116,16 @@ class ServerFiles {
   // From then on, older builds refuse the files. Like `write_vote`, and with the present vote.
   Task<Result<void>> raise_data_version(std::uint32_t version, raft::Vote vote) {
     return vote_file_.raise_data_version(version, vote);
+  }
+  // The same for the format of the replication library.
+  std::uint32_t format() const noexcept { return vote_file_.format(); }
+  Task<Result<void>> raise_format(std::uint32_t format, raft::Vote vote) {
+    return vote_file_.raise_format(format, vote);
+  }
+  VoteFile::Standing standing() const noexcept { return vote_file_.standing(); }
+  // Like `write_vote`.
+  Task<Result<void>> write_standing(VoteFile::Standing standing) {
+    return vote_file_.write_standing(standing);
   }
 
   // ---- the log ----

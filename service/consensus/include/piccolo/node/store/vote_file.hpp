@@ -43,10 +43,24 @@ class VoteFile {
   std::uint32_t data_version() const noexcept { return data_version_; }
   // Like `write`.
   Task<Result<void>> raise_data_version(std::uint32_t version, raft::Vote vote);
+  // The same for the format of the replication library, which is 1 or 2.
+  std::uint32_t format() const noexcept { return format_; }
+  Task<Result<void>> raise_format(std::uint32_t format, raft::Vote vote);
+
+  // What the comparisons with other members have shown about this member's data. Earlier releases
+  // ignore it, and if it is damaged, both flags read as false.
+  struct Standing {
+    bool is_copy = false;
+    bool is_outvoted = false;
+    bool operator==(const Standing&) const = default;
+  };
+  Standing standing() const noexcept { return standing_; }
+  // Like `write`.
+  Task<Result<void>> write_standing(Standing standing);
 
  private:
   Result<raft::Vote> decode(std::span<const std::byte> file);
-  Task<Result<void>> write_copies(raft::Vote vote, std::uint32_t version);
+  Task<Result<void>> write_copies(raft::Vote vote, std::uint32_t version, std::uint32_t format);
 
   Storage& storage_;
   const std::string path_;
@@ -54,6 +68,8 @@ class VoteFile {
   std::string owner_;
   File file_;
   std::uint32_t data_version_ = 1;
+  std::uint32_t format_ = 1;
+  Standing standing_;
 };
 
 }  // namespace piccolo::store

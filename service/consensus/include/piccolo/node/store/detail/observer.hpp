@@ -43,6 +43,8 @@ class StoreObserver {
                            bool /*has_entry*/) {}
   // This member has other data than the node after this entry.
   virtual void data_differs(raft::ServerId /*member*/, raft::Position /*at*/) {}
+  // The node has concluded that its data differs from that of a majority.
+  virtual void outvoted() {}
 
  protected:
   ~StoreObserver() = default;

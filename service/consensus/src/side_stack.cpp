@@ -1,4 +1,4 @@
-#include "replica/side_stack.hpp"
+#include "piccolo/consensus/detail/side_stack.hpp"
 
 #include <sys/mman.h>
 
@@ -20,13 +20,13 @@ extern "C" {
 }
 // NOLINTEND(*-reserved-identifier, *-identifier-naming)
 
-namespace piccolo::store {
+namespace piccolo::consensus {
 namespace {
 
 constexpr std::size_t guard_bytes = 64 << 10;
 
-std::byte* map_stack() {
-  void* const memory = mmap(nullptr, SideStack::stack_bytes, PROT_READ | PROT_WRITE,
+std::byte* map_stack(std::size_t bytes) {
+  void* const memory = mmap(nullptr, bytes, PROT_READ | PROT_WRITE,
                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK, -1, 0);
   if (memory == MAP_FAILED) throw std::bad_alloc();
   mprotect(memory, guard_bytes, PROT_NONE);
@@ -35,12 +35,12 @@ std::byte* map_stack() {
 
 }  // namespace
 
-SideStack::SideStack() : memory_(map_stack()) {
+SideStack::SideStack(std::size_t bytes) : bytes_(bytes), memory_(map_stack(bytes)) {
   inside_.bottom = memory_;
-  inside_.bytes = stack_bytes;
+  inside_.bytes = bytes_;
   if (__tsan_create_fiber != nullptr) inside_.fiber = __tsan_create_fiber(0);
   getcontext(&inside_.registers);
-  inside_.registers.uc_stack = {.ss_sp = memory_, .ss_flags = 0, .ss_size = stack_bytes};
+  inside_.registers.uc_stack = {.ss_sp = memory_, .ss_flags = 0, .ss_size = bytes_};
   // The arguments must be of the size of `int`.
   const auto self = std::bit_cast<std::uintptr_t>(this);
   makecontext(&inside_.registers, std::bit_cast<void (*)()>(&enter), 2,
@@ -50,8 +50,8 @@ SideStack::SideStack() : memory_(map_stack()) {
 SideStack::~SideStack() {
   if (__tsan_destroy_fiber != nullptr) __tsan_destroy_fiber(inside_.fiber);
   // The frame of `enter` never ends.
-  if (__asan_unpoison_memory_region != nullptr) __asan_unpoison_memory_region(memory_, stack_bytes);
-  munmap(memory_, stack_bytes);
+  if (__asan_unpoison_memory_region != nullptr) __asan_unpoison_memory_region(memory_, bytes_);
+  munmap(memory_, bytes_);
 }
 
 void SideStack::enter(unsigned high, unsigned low) noexcept {
@@ -103,4 +103,4 @@ void SideStack::resume() {
 
 void SideStack::pause() noexcept { switch_between(inside_, outside_); }
 
-}  // namespace piccolo::store
+}  // namespace piccolo::consensus

@@ -1,9 +1,9 @@
-#include "replica/clock_check.hpp"
+#include "piccolo/consensus/detail/clock_check.hpp"
 
 #include <algorithm>
 #include <vector>
 
-namespace piccolo::store {
+namespace piccolo::consensus {
 
 void ClockCheck::add(raft::ServerId server, const ClockReading& reading) {
   const Duration lowest = reading.clock - reading.answered.time_since_epoch();
@@ -29,4 +29,4 @@ Duration ClockCheck::take_gain(std::size_t majority, TimePoint now) {
   return gain;
 }
 
-}  // namespace piccolo::store
+}  // namespace piccolo::consensus

@@ -11,7 +11,7 @@
 #include "piccolo/core/time.hpp"
 #include "piccolo/node/raft/entry.hpp"
 
-namespace piccolo::store {
+namespace piccolo::consensus {
 
 struct ClockReading {
   std::uint64_t instance = 0;  // of the member: after a restart, its clock is another one
@@ -42,4 +42,4 @@ class ClockCheck {
   std::map<raft::ServerId, Other> others_;
 };
 
-}  // namespace piccolo::store
+}  // namespace piccolo::consensus

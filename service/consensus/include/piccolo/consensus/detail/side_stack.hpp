@@ -1,7 +1,7 @@
 #pragma once
 
-// Runs a function on a stack of its own, in the calling thread, so that it can pause at any depth.
-// Coroutines cannot do that inside Lua.
+// Runs a function on a stack of its own, in the calling thread, so that it can recurse deeply and
+// pause at any depth. The store's scripts need that, and so does a deeply nested state machine.
 
 #include <ucontext.h>
 
@@ -9,14 +9,12 @@
 #include <exception>
 #include <functional>
 
-namespace piccolo::store {
+namespace piccolo::consensus {
 
 class SideStack {
  public:
-  // Lua nests 200 calls of C functions at most, and JSON 1,000 levels.
-  static constexpr std::size_t stack_bytes = std::size_t{4} << 20U;
-
-  SideStack();  // throws `std::bad_alloc`
+  // Only the pages that are used take memory. Throws `std::bad_alloc`.
+  explicit SideStack(std::size_t bytes);
   // The function must not be paused.
   ~SideStack();
   SideStack(const SideStack&) = delete;
@@ -42,6 +40,7 @@ class SideStack {
   static void enter(unsigned high, unsigned low) noexcept;
   static void switch_between(Context& from, Context& to) noexcept;
 
+  std::size_t bytes_;
   std::byte* memory_;
   Context outside_;
   Context inside_;
@@ -49,4 +48,4 @@ class SideStack {
   std::exception_ptr exception_;
 };
 
-}  // namespace piccolo::store
+}  // namespace piccolo::consensus
