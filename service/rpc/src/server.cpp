@@ -11,6 +11,7 @@
 #include "piccolo/core/detail/peer_member.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/serve_options.hpp"
+#include "piccolo/rpc/detail/spare_connections.hpp"
 #include "piccolo/rpc/metrics.hpp"
 #include "server_impl.hpp"
 
@@ -82,6 +83,23 @@ void Server::add(std::string_view name, std::size_t reply_bytes, detail::AnyHand
 
 void detail::add_stream_handler(Server& server, std::string_view name, StreamHandler handler) {
   Access::of(server).served.add(name, {.handler = nullptr, .stream_handler = std::move(handler)});
+}
+
+void detail::keep_spare_connections(Server& server, std::size_t regular_max,
+                                    std::size_t spare_max) {
+  Served& served = Access::of(server).served;
+  served.regular_max = regular_max;
+  served.spare_max = spare_max;
+}
+
+bool detail::is_regular(Server& server, const Caller& caller) {
+  Served& served = Access::of(server).served;
+  const auto spare = std::ranges::find_if(
+      served.spare, [&caller](const Session* each) { return &each->caller() == &caller; });
+  if (spare == served.spare.end()) return true;
+  if (served.sessions - served.spare.size() >= served.regular_max) return false;
+  served.spare.erase(spare);
+  return true;
 }
 
 void detail::Served::add(std::string_view name, Method method) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <system_error>
+#include <vector>
 
 #include "admission.hpp"
 #include "connection.hpp"
@@ -22,6 +23,8 @@
 
 namespace piccolo::rpc {
 namespace detail {
+
+class Session;
 
 struct Served {
   Served(Env& in, const Options& how) : env(in), options(how) {}
@@ -51,6 +54,9 @@ struct Served {
   Duration grace{0};
   CallTable counts;
   std::size_t sessions = 0;
+  std::size_t regular_max = SIZE_MAX;  // see spare_connections.hpp
+  std::size_t spare_max = 0;
+  std::vector<Session*> spare;  // the oldest is first
   std::size_t streams = 0;
   std::size_t canceled_requests = 0;  // at the end of the grace
   std::map<std::string, RareLine> lines;
@@ -117,6 +123,7 @@ class Session final : private Connection::Owner {
 
   // Until the connection and all its requests have ended.
   Task<void> run(Task<Result<void>> drain_notice);
+  const Caller& caller() const noexcept { return caller_; }
 
  private:
   struct Request final : Incoming {
@@ -143,6 +150,7 @@ class Session final : private Connection::Owner {
   bool refuse_unread(const Frame& request) override;
   void buffers_changed() noexcept override { account_.buffers_changed(); }
 
+  void become_spare();
   Task<void> drain_after(Task<Result<void>> notice);
   Task<void> await_first_request();
   void admit(const Frame& frame);
@@ -165,6 +173,7 @@ class Session final : private Connection::Owner {
   Changes has_request_;
   const bool begins_in_drain_;  // its handshake has ended after the drain began
   bool is_draining_ = false;
+  bool is_evicted_ = false;
   Scope tasks_;
 };
 

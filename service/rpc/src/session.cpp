@@ -65,10 +65,28 @@ Session::Session(Served& served, Stream stream, bool is_wrapped)
       stream_account_(served.stream_memory),
       begins_in_drain_(is_wrapped && is_draining(connection_.stream())),
       tasks_(served.env.executor, served.env.failures) {
+  if (served_.sessions - served_.spare.size() >= served_.regular_max) become_spare();
   ++served_.sessions;
 }
 
+// There is no goodbye, because a client would come back at once after it.
+void Session::become_spare() {
+  std::size_t staying = 0;
+  Session* oldest_idle = nullptr;
+  for (Session* const each : served_.spare) {
+    if (each->is_evicted_) continue;
+    ++staying;
+    if (oldest_idle == nullptr && each->requests_.empty() && each->streams_.empty())
+      oldest_idle = each;
+  }
+  served_.spare.push_back(this);
+  if (staying < served_.spare_max || oldest_idle == nullptr) return;
+  oldest_idle->is_evicted_ = true;
+  oldest_idle->connection_.close(std::make_error_code(std::errc::connection_reset));
+}
+
 Session::~Session() {
+  std::erase(served_.spare, this);
   served_.stream_pacer.forget(connection_);
   --served_.sessions;
 }

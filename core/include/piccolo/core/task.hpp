@@ -250,7 +250,8 @@ struct std::coroutine_traits<piccolo::Task<T>, Parameters...> {
   static_assert(
       ((!std::is_aggregate_v<Parameters> || std::is_trivially_destructible_v<Parameters>) && ...),
       "g++ 12 destroys the aggregate twice in `co_await f(T{...})`: give the type of this "
-      "coroutine's parameter a constructor");
+      "coroutine's parameter a constructor, or take a `const T&` to a variable that outlives the "
+      "task");
   using promise_type = typename piccolo::Task<T>::promise_type;
 };
 #endif

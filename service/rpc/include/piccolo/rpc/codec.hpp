@@ -9,9 +9,10 @@
 //   };
 //
 // A message, and each of its fields, is one of these: `bool`, an integer, an enum, `float`,
-// `double`, a duration or time point, `std::string`; an optional, variant, pair, tuple, array,
-// vector, deque, list, set or map of such types; or a struct with `fields()`. It needs a default
-// constructor, and is nested at most 100 deep; each struct and each container counts as a level.
+// `double`, a duration or time point, `std::string`; an optional, unique_ptr, variant, expected,
+// pair, tuple, array, vector, deque, list, queue, stack, priority_queue, set or map of such types;
+// or a struct with `fields()`. It needs a default constructor, and is nested at most 100 deep; each
+// struct and each container counts as a level.
 //
 // Logs and reports show the names of the fields if the struct has one name for each of them:
 //
@@ -26,7 +27,9 @@
 #include <chrono>
 #include <concepts>
 #include <cstddef>
+#include <expected>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <ranges>
 #include <span>
@@ -66,6 +69,25 @@ concept Bytes = Container<T> && std::ranges::contiguous_range<T> &&
                  std::same_as<typename T::value_type, unsigned char> ||
                  std::same_as<typename T::value_type, std::byte>);
 
+// A pointer to a base class would lose the rest of its object.
+template <class T>
+concept Box = std::same_as<T, std::unique_ptr<typename T::element_type>> &&
+              !std::is_polymorphic_v<typename T::element_type>;
+template <class T>
+concept Adapter = !Container<T> && requires(T& items) {
+  typename T::container_type;
+  items.pop();
+};
+
+// The container of a queue, stack or priority queue.
+template <class T>
+auto& items_of(T& adapter) noexcept {
+  struct Access : std::remove_const_t<T> {
+    static auto& of(T& whole) noexcept { return whole.*&Access::c; }
+  };
+  return Access::of(adapter);
+}
+
 template <class Tuple>
 inline constexpr bool has_only_references = false;
 template <class... Fields>
@@ -96,8 +118,22 @@ class TooDeep final : public std::invalid_argument {
 
 // `depth` is counted as in `get`.
 template <class T>
+void put(std::string& out, const T& value, unsigned depth);
+
+// Like a variant of the value and the error.
+template <class T>
+void put_expected(std::string& out, const T& value, unsigned depth) {
+  if (!value) return detail::put(out, std::forward_as_tuple(1U, value.error()), depth);
+  if constexpr (std::is_void_v<typename T::value_type>) {
+    detail::put(out, std::tuple(0U, std::monostate()), depth);
+  } else {
+    detail::put(out, std::forward_as_tuple(0U, *value), depth);
+  }
+}
+
+template <class T>
 void put(std::string& out, const T& value, unsigned depth) {
-  if (depth > nesting_max) throw TooDeep();
+  if (is_too_deep(depth)) throw TooDeep();
   if constexpr (HasFields<T>) {
     detail::put(out, detail::fields_of(value), depth);
   } else if constexpr (std::same_as<T, bool>) {
@@ -125,9 +161,13 @@ void put(std::string& out, const T& value, unsigned depth) {
     out += std::string_view(reinterpret_cast<const char*>(value.data()), value.size());
   } else if constexpr (std::same_as<T, std::monostate>) {
     put_head(out, Major::simple, simple_null);
-  } else if constexpr (is_a<T, std::optional>) {
+  } else if constexpr (is_a<T, std::optional> || Box<T>) {
     put_head(out, Major::array, value ? 1 : 0);
     if (value) detail::put(out, *value, depth + 1);
+  } else if constexpr (is_a<T, std::expected>) {
+    detail::put_expected(out, value, depth);
+  } else if constexpr (Adapter<T>) {
+    detail::put(out, detail::items_of(value), depth);
   } else if constexpr (is_a<T, std::variant>) {
     std::visit(
         [&](const auto& each) {
@@ -176,6 +216,31 @@ bool get_alternative(CborReader& in, std::size_t index, Variant& value, unsigned
   }
 }
 
+template <class T>
+bool get_expected(CborReader& in, T& value, unsigned depth) {
+  unsigned index = 0;
+  if (!detail::get(in, index, depth) || index > 1) return false;
+  if (index == 1) {
+    value = std::unexpected(typename T::error_type());
+    return detail::get(in, value.error(), depth);
+  }
+  value = T();
+  if constexpr (std::is_void_v<typename T::value_type>) {
+    std::monostate nothing;
+    return detail::get(in, nothing, depth);
+  } else {
+    return detail::get(in, *value, depth);
+  }
+}
+
+template <class T>
+bool get_boxed(CborReader& in, std::unique_ptr<T>& box, unsigned depth) {
+  DecodeBudget* const budget = DecodeBudget::current();
+  if (budget != nullptr && !budget->charge(sizeof(T))) return false;
+  box = std::make_unique<T>();
+  return detail::get(in, *box, depth);
+}
+
 // Empties a container for so many items. Returns false if they exceed the budget.
 template <class T>
 bool prepare_items(T& items, std::size_t count) {
@@ -196,6 +261,11 @@ bool get_items(CborReader& in, std::uint64_t left, T& value, unsigned depth) {
   if constexpr (is_a<T, std::optional>) {
     value.reset();
     return left == 0 || (left == 1 && detail::get(in, value.emplace(), depth));
+  } else if constexpr (Box<T>) {
+    value.reset();
+    return left == 0 || (left == 1 && detail::get_boxed(in, value, depth));
+  } else if constexpr (is_a<T, std::expected>) {
+    return left == 2 && detail::get_expected(in, value, depth);
   } else if constexpr (is_a<T, std::variant>) {
     std::size_t index = 0;
     return left == 2 && detail::get(in, index, depth) &&
@@ -233,6 +303,13 @@ bool get(CborReader& in, T& value, unsigned depth) {
   if constexpr (HasFields<T>) {
     auto fields = detail::fields_of(value);
     return detail::get(in, fields, depth);
+  } else if constexpr (Adapter<T>) {
+    // Pushing the items of a heap in their order moves none of them, and repairs any other order.
+    typename T::container_type items;
+    const bool is_read = detail::get(in, items, depth);
+    detail::items_of(value).clear();
+    for (auto&& item : items) value.push(std::move(item));
+    return is_read;
   } else if constexpr (std::is_enum_v<T>) {
     std::underlying_type_t<T> number{};
     const bool is_read = detail::get(in, number, depth);
@@ -245,7 +322,7 @@ bool get(CborReader& in, T& value, unsigned depth) {
     return is_read;
   } else {
     const std::optional<Head> head = in.head();
-    if (!head || depth > nesting_max) return false;
+    if (!head || is_too_deep(depth)) return false;
     if constexpr (std::same_as<T, bool>) {
       value = head->argument == simple_true;
       return head->major == Major::simple && head->argument != simple_null;

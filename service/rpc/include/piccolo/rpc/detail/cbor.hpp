@@ -16,6 +16,12 @@ enum class Major : std::uint8_t { number, negative, bytes, text, array, map, tag
 
 inline constexpr std::uint64_t simple_false = 20, simple_true = 21, simple_null = 22;
 inline constexpr unsigned nesting_max = 100;
+// Encoding or decoding that begins at this depth has no limit. The caller must provide the stack.
+inline constexpr unsigned unlimited_depth = 1U << 31U;
+
+constexpr bool is_too_deep(unsigned depth) noexcept {
+  return depth > nesting_max && depth < unlimited_depth;
+}
 
 // The start of an item. `argument` is its value, its length or its bits.
 struct Head {

@@ -83,6 +83,12 @@ Part part_of([[maybe_unused]] std::size_t index, [[maybe_unused]] std::uint64_t 
     return part;
   } else if constexpr (is_a<T, std::variant>) {
     return index == 1 ? detail::alternative_part(tag, std::type_identity<T>()) : Part();
+  } else if constexpr (is_a<T, std::expected>) {
+    return index == 1 ? nth_part<typename T::value_type, typename T::error_type>(tag) : Part();
+  } else if constexpr (Box<T>) {
+    return nth_part<typename T::element_type>(0);
+  } else if constexpr (Adapter<T>) {
+    return detail::part_of<typename T::container_type>(index, tag);
   } else if constexpr (Map<T> && requires { typename T::key_type; }) {
     return nth_part<typename T::key_type, typename T::mapped_type>(index % 2);
   } else if constexpr (is_a<T, std::optional> || Container<T> ||
