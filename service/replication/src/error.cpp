@@ -37,7 +37,7 @@ class ReplicationCategory final : public std::error_category {
                "been executed";
       case Error::bad_reply:
         return "the request was executed, but its reply has another type than the client expects, "
-               "or more than 64 MiB";
+               "or more than 64 MiB or 100 levels";
       case Error::handler_failed:
         return "the request failed on the leader, whose log says why";
       case Error::not_a_member:
@@ -48,6 +48,16 @@ class ReplicationCategory final : public std::error_category {
         return "too many of the other members are down; start them first";
       case Error::machine_failed:
         return "the state machine has thrown an exception";
+      case Error::not_executed:
+        return "the command was not executed, and never will be; it is safe to propose it again";
+      case Error::too_many_clients:
+        return "the leader has `clients_max` clients; raise that limit, or let tasks share a "
+               "client";
+      case Error::not_permitted:
+        return "only the leader's `administrators` may do this; use one of their certificates";
+      case Error::other_group:
+        return "a member belongs to another group than the one that this client has used; check "
+               "the members with `status`";
     }
     return "an error of a newer version of piccolo::replication";
   }
@@ -68,7 +78,8 @@ bool may_have_been_executed(const std::error_code& code) noexcept {
   if (code.category() != replication_category()) return true;
   const auto error = static_cast<Error>(code.value());
   const bool is_refused_change = error >= Error::not_a_member && error <= Error::no_majority;
-  return error >= Error::outcome_unknown && !is_refused_change;
+  const bool is_refused = error >= Error::not_executed && error <= Error::other_group;
+  return error >= Error::outcome_unknown && !is_refused_change && !is_refused;
 }
 
 }  // namespace piccolo::replication

@@ -1,7 +1,8 @@
 #pragma once
 
 // The RPC requests between a client and the members. Only the leader executes them, apart from
-// `GetStatus`. The others answer with the leader's address.
+// `GetStatus`. The others answer with the leader's address. docs/reference/replication-protocol.md
+// describes them for other clients.
 
 #include <array>
 #include <cstddef>
@@ -18,6 +19,17 @@ namespace piccolo::replication::detail {
 
 inline constexpr std::size_t reply_bytes_max = std::size_t{64} << 20U;
 
+// Version 2 has appended `Sender`, `Answer::group`, `Answer::warning` and more of `Status`.
+inline constexpr std::uint32_t client_protocol = 2;
+
+// The last field of each request for the leader. These defaults stand for a client of version 1.
+struct Sender {
+  std::uint32_t protocol = 1;
+  std::uint64_t group = 0;  // the id of the group for which the request is meant; 0: any
+  static constexpr std::array field_names{"protocol", "group"};
+  auto fields() { return std::tie(protocol, group); }
+};
+
 struct Answer {
   enum class Kind : std::uint8_t {
     done = 0,
@@ -33,9 +45,11 @@ struct Answer {
   Kind kind = Kind::done;
   Error error = Error::no_leader;  // unless it is done
   std::string reply;
-  std::string leader;  // the address for its clients, if this member knows of another leader
-  static constexpr std::array field_names{"kind", "error", "reply", "leader"};
-  auto fields() { return std::tie(kind, error, reply, leader); }
+  std::string leader;       // the address for its clients, if this member knows of another leader
+  std::uint64_t group = 0;  // this member's, if it is done or the error is `other_group`
+  std::string warning;      // about a backup
+  static constexpr std::array field_names{"kind", "error", "reply", "leader", "group", "warning"};
+  auto fields() { return std::tie(kind, error, reply, leader, group, warning); }
 };
 
 struct Propose {
@@ -44,8 +58,9 @@ struct Propose {
   std::string application;
   std::uint32_t since = 1;  // the version that the command needs, as the client knows it
   LoggedCommand command;
-  static constexpr std::array field_names{"application", "since", "command"};
-  auto fields() { return std::tie(application, since, command); }
+  Sender sender = {};
+  static constexpr std::array field_names{"application", "since", "command", "sender"};
+  auto fields() { return std::tie(application, since, command, sender); }
 };
 
 struct Read {
@@ -55,8 +70,9 @@ struct Read {
   std::uint32_t since = 1;
   std::string query;
   std::string body;
-  static constexpr std::array field_names{"application", "since", "query", "body"};
-  auto fields() { return std::tie(application, since, query, body); }
+  Sender sender = {};
+  static constexpr std::array field_names{"application", "since", "query", "body", "sender"};
+  auto fields() { return std::tie(application, since, query, body, sender); }
 };
 
 // The client repeats it while the answer is `unsure`, which means that the change is under way.
@@ -67,8 +83,9 @@ struct Administer {
   std::string application;
   Action action = Action::find_leader;
   std::string address;
-  static constexpr std::array field_names{"application", "action", "address"};
-  auto fields() { return std::tie(application, action, address); }
+  Sender sender = {};
+  static constexpr std::array field_names{"application", "action", "address", "sender"};
+  auto fields() { return std::tie(application, action, address, sender); }
 };
 
 struct GetStatus {
@@ -82,7 +99,8 @@ struct Backup {
   static constexpr std::string_view name = "replication.Backup";
   using ServerMessage = Answer;
   std::string application;
-  auto fields() { return std::tie(application); }
+  Sender sender = {};
+  auto fields() { return std::tie(application, sender); }
 };
 
 }  // namespace piccolo::replication::detail

@@ -26,7 +26,9 @@ class Arguments {
   // `words` are those after the name of the program.
   explicit Arguments(const std::vector<std::string>& words);
 
-  const std::string& command() const noexcept { return command_; }  // empty with only `--help`
+  // The main name of the command, such as "member add". It is empty with only `--help`.
+  const std::string& command() const noexcept { return command_; }
+  const std::string& typed_command() const noexcept { return typed_command_; }
   bool wants_help() const noexcept { return wants_help_; }
   const std::vector<std::string>& operands() const noexcept { return operands_; }
 
@@ -35,14 +37,21 @@ class Arguments {
   const std::string& text(std::string_view option) const;
   HostPort address(std::string_view option) const;
   std::vector<HostPort> addresses(std::string_view option) const;
+  std::vector<std::string> names(std::string_view option) const;
+  std::size_t count(std::string_view option) const;
   std::uint16_t port(std::string_view option) const;
   Duration duration(std::string_view option) const;
   std::uint64_t size(std::string_view option) const;
 
  private:
+  // Returns the place of the option's last word.
+  std::size_t take_option(const std::vector<std::string>& words, std::size_t at);
+  void take_operands_as_options();
   void check_complete();
+  void check_tls();
 
   std::string command_;
+  std::string typed_command_;
   bool wants_help_ = false;
   std::vector<std::string> operands_;
   std::map<std::string, std::string, std::less<>> values_;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "command/commands.hpp"
+#include "command/group_status.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/scope.hpp"
@@ -67,6 +68,9 @@ Task<void> ClientCommand::run(Env& env) {
                                           : change_members(client);
   co_await std::move(work);
   has_finished_ = true;
+  // The reply is printed, so a failure only means that the session stays until it expires.
+  static_cast<void>(std::fflush(stdout));
+  co_await client.close_session(std::chrono::milliseconds(500));
   scope.cancel();
   co_await scope.join();
 }
@@ -85,17 +89,17 @@ Task<void> ClientCommand::call(ClientBase& client) const {
   const Result<std::string> reply = co_await std::move(exchange);
   if (!reply) throw_failure(request->name, reply.error(), !request->is_query);
   // The command has been executed, so a failed write must not throw. `run_any_main` reports it.
-  static_cast<void>(std::puts(text_of(*reply, request->reply_shape).c_str()));
+  static_cast<void>(std::puts(exact_text_of(*reply, request->reply_shape).c_str()));
 }
 
 Task<void> ClientCommand::change_members(ClientBase& client) const {
-  const std::string& command = arguments_.command();
+  const std::string& command = arguments_.typed_command();
   const HostPort address = parse_address(arguments_.operands().front(), command);
   if (std::ranges::count(members_, address) > 0)
     throw UsageError(
         fmt::format("{} is in --to, so it is a client port; give the member's --address", address));
-  const bool adds = command == "add-member";
-  const bool removes = command == "remove-member";
+  const bool adds = arguments_.command() == "member add";
+  const bool removes = arguments_.command() == "member remove";
   Task<Result<void>> change = adds      ? client.add_member(address, timeout_)
                               : removes ? client.remove_member(address, timeout_)
                                         : client.transfer_leadership(address, timeout_);
@@ -114,7 +118,7 @@ Task<void> ClientCommand::change_members(ClientBase& client) const {
 }
 
 Task<void> ClientCommand::backup(ClientBase& client) const {
-  const std::string& path = arguments_.operands().front();
+  const std::string& path = arguments_.text("output");
   os::FileReplacement file(path, {.mode = 0600});
   std::uint64_t bytes = 0;
   const auto write = [&](std::string_view part) {
@@ -122,6 +126,13 @@ Task<void> ClientCommand::backup(ClientBase& client) const {
     bytes += part.size();
   };
   const Result<void> done = co_await client.backup(write, timeout_);
+  if (!done && done.error() == Error::no_leader) {
+    throw std::runtime_error(
+        fmt::format("`backup` has failed: {}. If the majority is lost for good, stop a remaining "
+                    "member and use "
+                    "--directory",
+                    error_name(done.error())));
+  }
   if (!done) throw_failure("backup", done.error(), false);
   file.commit();
   fmt::print(file.is_direct() ? stderr : stdout, "wrote {} bytes to {}\n", bytes, path);
@@ -138,32 +149,15 @@ Task<void> ClientCommand::status(Env& env, ClientBase& client) {
   for (std::size_t index = 0; index < all.size(); ++index)
     asking.spawn(ask_status(client, members_[index], all[index]));
   co_await asking.join();
-  const Status* leader = nullptr;
-  for (std::size_t index = 0; index < all.size(); ++index) {
-    const Result<Status>& each = all[index];
-    if (!each || each->application != type_.name) {
-      const std::string problem = each ? fmt::format("it runs `{}`", printable(each->application))
-                                       : "no answer: " + error_name(each.error());
-      fmt::print("{}: {}\n", members_[index], problem);
-      exit_code_ = exit_failed;
-      continue;
-    }
-    const std::string state = !each->is_ready()    ? "not ready: " + one_line(each->problem)
-                              : each->has_diverged ? "DIVERGED from another member; see its log"
-                                                   : "ready";
-    if (state != "ready") exit_code_ = exit_failed;
-    fmt::print("{}: member {}, {}, version {} of {}, {} commands, {}\n", members_[index],
-               one_line(each->address), one_line(each->role), each->version, each->newest_version,
-               each->commands, state);
-    if (each->role == "leader" && (leader == nullptr || each->term > leader->term)) leader = &*each;
+  GroupStatus group(type_.name);
+  for (std::size_t index = 0; index < all.size(); ++index)
+    group.add(members_[index], std::move(all[index]));
+  if (group.lacks_leader()) {
+    Result<Status> leader = co_await client.status_of_leader(timeout_);
+    group.set_leader(std::move(leader));
   }
-  if (leader == nullptr) co_return;
-  for (const Status::Peer& peer : leader->members) {
-    if (peer.state == "self" || peer.state == "connected") continue;
-    fmt::print("the leader cannot reach the member {}: {}\n", one_line(peer.address),
-               one_line(peer.state));
-    exit_code_ = exit_failed;
-  }
+  fmt::print("{}", arguments_.has("json") ? group.json() : group.text());
+  if (!group.is_healthy()) exit_code_ = exit_failed;
 }
 
 }  // namespace

@@ -9,18 +9,21 @@
 
 #include "command/commands.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/consensus/detail/offline.hpp"
 #include "piccolo/net_real/real_world.hpp"
 
 namespace piccolo::replication::detail {
 
 std::function<tls::Identity()> identity_reader(const Arguments& arguments) {
-  if (!arguments.has("identity")) return nullptr;
-  std::string name = arguments.text("identity");
-  if (name.ends_with(".crt") || name.ends_with(".key")) name.resize(name.size() - 4);
+  if (!arguments.has("cert")) return nullptr;
+  const std::string& certificate = arguments.text("cert");
   const std::string authority =
-      arguments.has("ca") ? arguments.text("ca")
-                          : std::filesystem::path(name).replace_filename("ca.crt").string();
-  return [authority, name] { return tls::read_identity(authority, name + ".crt", name + ".key"); };
+      arguments.has("cacert")
+          ? arguments.text("cacert")
+          : std::filesystem::path(certificate).replace_filename("ca.crt").string();
+  return [authority, certificate, key = arguments.text("key")] {
+    return tls::read_identity(authority, certificate, key);
+  };
 }
 
 LogLevel log_level_of(const Arguments& arguments, LogLevel fallback) {
@@ -44,6 +47,8 @@ int run_any_main(int argc, char** argv, const MachineType& type) {
       code = serve_command(arguments, type);
     } else if (arguments.command() == "restore") {
       code = restore_command(arguments, type);
+    } else if (arguments.command() == "backup" && arguments.has("directory")) {
+      code = backup_directory_command(arguments, type);
     } else {
       code = client_command(arguments, type);
     }
@@ -52,6 +57,9 @@ int run_any_main(int argc, char** argv, const MachineType& type) {
                program);
     return exit_unknown_outcome;
   } catch (const UsageError& error) {
+    fmt::print(stderr, "{}: {}\n", program, error.what());
+    return exit_usage;
+  } catch (const consensus::BadPath& error) {
     fmt::print(stderr, "{}: {}\n", program, error.what());
     return exit_usage;
   } catch (const UnknownOutcome& error) {

@@ -1,4 +1,4 @@
-// What an operator asks of a member: its status, changes of the group, and backups.
+// What an operator asks of a member: changes of the group, and backups.
 
 #include <algorithm>
 #include <utility>
@@ -9,12 +9,12 @@
 namespace piccolo::replication::detail {
 
 Task<Result<Answer>> Replica::administer(const Administer& request) {
-  if (std::optional<Answer> refusal = refusal_as_leader(request.application))
+  if (std::optional<Answer> refusal = refusal_as_leader(request.application, request.sender))
     co_return *std::move(refusal);
   // A deposed leader could take an old list of members for the present one.
   const bool is_current = co_await catch_up();
   if (!is_current || !driver_.is_leader()) co_return redirect();
-  if (request.action == Administer::Action::find_leader) co_return Answer();
+  if (request.action == Administer::Action::find_leader) co_return answer_with({});
   const Result<HostPort> address = HostPort::parse(request.address);
   if (!address || request.action > Administer::Action::lead)
     co_return Answer(Answer::Kind::refused, Error::bad_request);
@@ -60,7 +60,7 @@ Answer Replica::change_members(Administer::Action action, const HostPort& addres
 
 // The backup is the snapshot on disk, so commands go on while it is sent.
 Task<Result<void>> Replica::backup(const Backup& request, rpc::ServerStream<Backup>& stream) {
-  std::optional<Answer> refusal = refusal_as_leader(request.application);
+  std::optional<Answer> refusal = refusal_as_leader(request.application, request.sender);
   if (!refusal) {
     const bool is_current = co_await catch_up();
     if (!is_current) refusal = redirect();
@@ -73,11 +73,12 @@ Task<Result<void>> Replica::backup(const Backup& request, rpc::ServerStream<Back
   if (refusal) co_return co_await stream.send(*refusal);
   Result<consensus::SnapshotReader> reader = co_await driver_.files().read_snapshot();
   if (!reader) co_return failure(backup_failed("the snapshot", reader.error()));
-  for (;;) {
+  for (std::string warning(driver_.warn_of_disputed_backup());;) {
     const Result<std::vector<std::byte>> part = co_await reader->next_part();
     if (!part) co_return failure(backup_failed(reader->place(), part.error()));
     if (part->empty()) break;
-    const Answer message(std::string(reinterpret_cast<const char*>(part->data()), part->size()));
+    Answer message(std::string(reinterpret_cast<const char*>(part->data()), part->size()));
+    message.warning = std::exchange(warning, {});
     Result<void> sent = co_await stream.send(message);
     // As with a large state: much can happen between two parts.
     if (sent && env_.probes.buggify("slow backup"))
@@ -94,45 +95,6 @@ std::error_code Replica::backup_failed(std::string_view place, const std::error_
   if (!is_canceled(why)) env_.log.error("No backup: {}: {}", place, in_words(why));
   if (why == Errc::damaged_data) driver_.check(failure(why));
   return why;
-}
-
-std::string_view Replica::problem() const {
-  const raft::Raft& raft = driver_.raft();
-  if (has_stopped_) return "it has stopped";
-  if (driver_.membership().was_removed()) return "it was removed from the group";
-  if (driver_.digests().is_outvoted()) return "its state differs from that of the majority";
-  if (driver_.files().is_repairing()) return "it is repairing its damaged files";
-  if (driver_.membership().is_fresh())
-    return "it is waiting for all members to start, or to be added";
-  if (raft.leader() == 0) return "it has no leader";
-  if (!raft.configuration().has_voter(raft.self())) return "it does not vote yet";
-  if (driver_.health().is_behind()) return "it is still loading or applying commands";
-  return driver_.health().can_write() ? "" : "its disk is full";
-}
-
-Status Replica::status() const {
-  const raft::Raft& raft = driver_.raft();
-  Status status;
-  status.role = driver_.role();
-  if (raft.leader() != 0) status.leader = driver_.membership().address_of(raft.leader());
-  status.problem = problem();
-  status.term = raft.term();
-  status.leader_changes = driver_.event_log().leader_changes();
-  status.commit_index = raft.commit_index();
-  status.applied_index = driver_.progress().applied;
-  if (machine() != nullptr) {
-    status.commands = state_->commands();
-    status.sessions = state_->sessions();
-  }
-  status.snapshot_bytes = driver_.snapshots().bytes();
-  status.version = version_;
-  status.has_diverged = driver_.digests().differs();
-  for (const consensus::MemberStatus& member : driver_.links().members()) {
-    status.members.push_back({member.address.to_string(), std::string(driver_.part_of(member)),
-                              std::string(driver_.state_of(member)),
-                              member.hello ? member.hello->data_version : 0});
-  }
-  return status;
 }
 
 }  // namespace piccolo::replication::detail

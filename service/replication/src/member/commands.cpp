@@ -26,8 +26,21 @@ Answer Replica::redirect() const {
   return answer;
 }
 
-std::optional<Answer> Replica::refusal_as_leader(std::string_view application) const {
+Answer Replica::answer_with(std::string reply) const {
+  Answer answer(std::move(reply));
+  answer.group = driver_.files().cluster();
+  return answer;
+}
+
+std::optional<Answer> Replica::refusal_as_leader(std::string_view application,
+                                                 const Sender& sender) const {
   if (application != type_->name) return Answer(Kind::refused, Error::other_application);
+  const std::uint64_t group = driver_.files().cluster();
+  if (sender.group != 0 && group != 0 && sender.group != group) {
+    Answer answer(Kind::try_again, Error::other_group);
+    answer.group = group;
+    return answer;
+  }
   if (has_stopped_ || !driver_.is_leader() || driver_.digests().is_outvoted()) return redirect();
   return std::nullopt;
 }
@@ -49,16 +62,25 @@ std::optional<Answer> Replica::refusal_of(std::string_view name, bool is_query,
   consensus::Abilities& abilities = driver_.abilities();
   abilities.review();
   // A member that has not been heard yet only counts as old until it connects.
-  const bool is_certain = abilities.common_version() < since &&
-                          driver_.links().hello_of(abilities.oldest_member()) != nullptr;
+  const bool is_certain = driver_.are_versions_held() ||
+                          (abilities.common_version() < since &&
+                           driver_.links().hello_of(abilities.oldest_member()) != nullptr);
   return Answer(is_certain ? Kind::refused : Kind::try_again, Error::not_upgraded);
+}
+
+std::optional<Answer> Replica::refusal_of(const LoggedCommand& command, std::uint32_t& since) {
+  if (!command.name.empty()) return refusal_of(command.name, false, since, command.body);
+  if (command.body != settle_body && command.body != release_body && command.body != close_body)
+    return Answer(Kind::refused, Error::unknown_request);
+  since = 1;
+  if (driver_.format_to_write() > first_format) return std::nullopt;
+  return Answer(Kind::refused, Error::not_upgraded);
 }
 
 Task<Result<Answer>> Replica::propose(Propose& request) {
   LoggedCommand& command = request.command;
-  std::optional<Answer> refusal = refusal_as_leader(request.application);
-  if (!refusal && command.session != 0)
-    refusal = refusal_of(command.name, false, request.since, command.body);
+  std::optional<Answer> refusal = refusal_as_leader(request.application, request.sender);
+  if (!refusal && command.session != 0) refusal = refusal_of(command, request.since);
   if (refusal) co_return *std::move(refusal);
   if (driver_.health().is_majority_full()) co_return Answer(Kind::try_again, Error::disk_full);
   if (!driver_.health().can_write()) co_return redirect();  // another member is about to lead
@@ -68,7 +90,8 @@ Task<Result<Answer>> Replica::propose(Propose& request) {
     collected_.push_back(std::make_shared<Batch>());
   const std::shared_ptr<Batch> batch = collected_.back();
   const std::size_t place = batch->commands.size();
-  if (command.session != 0) batch->since = std::max(batch->since, request.since);
+  if (command.session != 0) batch->needs.data = std::max(batch->needs.data, request.since);
+  if (command.session != 0 && command.name.empty()) batch->needs.format = first_format + 1;
   batch->commands.push_back(command.session == 0 ? LoggedCommand() : std::move(command));
   const std::size_t bytes = sizeof command + batch->commands.back().body.size();
   batch->bytes += bytes;
@@ -80,23 +103,20 @@ Task<Result<Answer>> Replica::propose(Propose& request) {
   }
   if (batch->failure) co_return *batch->failure;
   CommandOutcome& outcome = batch->outcomes.at(place);
-  if (!outcome.has_session) co_return Answer(Kind::refused, Error::session_expired);
-  co_return Answer(std::move(outcome.reply));
+  if (outcome.error) co_return Answer(Kind::refused, *outcome.error);
+  co_return answer_with(std::move(outcome.reply));
 }
 
-bool Replica::is_comparison_due() const {
-  return !snapshot_ && state_->has_changed_since_comparison() &&
-         env_.clock.now() >= next_comparison_;
-}
-
-// Without commands, the leader still needs entries to raise the version and to compare the states.
+// Without commands, the leader still needs entries to raise the versions and to compare the states.
 void Replica::ask_for_entry() {
   if (is_entry_wanted_ || !driver_.is_leader() || driver_.progress().is_loading) return;
   if (driver_.snapshots().is_log_too_long()) return;
   if (collected_.empty()) {
     if (!proposed_.empty() || is_busy_ || env_.clock.now() < no_empty_entry_before_) return;
     if (!driver_.health().store_can_write()) return;
-    if (version_ >= driver_.version_to_write() && !is_comparison_due()) return;
+    const bool can_rise =
+        versions_.data < driver_.version_to_write() || versions_.format < driver_.format_to_write();
+    if (!can_rise && !is_comparison_due()) return;
     no_empty_entry_before_ = saturating_add(env_.clock.now(), options_.heartbeat);
     collected_.push_back(std::make_shared<Batch>());
   }
@@ -105,35 +125,53 @@ void Replica::ask_for_entry() {
 
 void Replica::step_ended(bool is_periodic) {
   ask_for_entry();
-  if (is_periodic) env_.probes.publish("role", driver_.role(), "term", driver_.raft().term());
+  if (!is_periodic) return;
+  env_.probes.publish("role", driver_.role(), "term", driver_.raft().term());
+  driver_.steady_time().check_drift(driver_.format_to_write() > first_format);
+  if (machine() != nullptr && !is_busy_) time_.review(state_->context().time);
+}
+
+// All members must drop the same sessions, so this turns the limit on bytes into a number. The
+// sessions of the entry's own commands stay.
+std::uint64_t Replica::sessions_to_keep(std::size_t commands) const {
+  const Sessions& sessions = state_->sessions();
+  if (sessions.reply_bytes() <= options_.session_bytes_max) return options_.sessions_max;
+  return std::min(options_.sessions_max,
+                  sessions.count_within(options_.session_bytes_max) + commands);
 }
 
 std::shared_ptr<const std::string> Replica::next_entry() {
   is_entry_wanted_ = false;
   if (collected_.empty() || driver_.progress().is_loading) return nullptr;
+  const std::optional<WallTime> time = time_.now();
+  if (!time) return nullptr;  // no majority is connected, and a later step asks again
   const std::shared_ptr<Batch> batch = std::move(collected_.front());
   collected_.pop_front();
   collected_bytes_ -= batch->bytes;
   Entry entry;
+  entry.format = driver_.format_to_write();
   entry.version = driver_.version_to_write();
   // An older member has joined since the commands were accepted.
-  if (batch->since > entry.version) {
+  if (batch->needs.data > entry.version || batch->needs.format > entry.format) {
     finish(*batch, Answer(Kind::try_again, Error::not_upgraded));
     return nullptr;
   }
   entry.leader_version = type_->version;
-  entry.time = env_.clock.wall_now();
+  entry.time = *time;
+  entry.elapsed = proposed_time_ = driver_.steady_time().uncounted(env_.clock.now());
   entry.session_timeout = options_.session_timeout;
-  entry.sessions_max = options_.sessions_max;
+  entry.sessions_max = sessions_to_keep(batch->commands.size());
   entry.compares = !is_busy_ && is_comparison_due();
-  if (entry.compares)
+  if (entry.compares) {
     next_comparison_ = saturating_add(env_.clock.now(), options_.compare_interval);
+    answered_doubts_ = driver_.digests().doubts();
+  }
   entry.commands = std::move(batch->commands);
   proposed_.push_back(batch);
   // The log keeps it until the next snapshot, so it must not have spare capacity.
   std::string bytes;
   bytes.reserve(batch->bytes);
-  rpc::detail::put(bytes, entry, 0);
+  put_in_format(bytes, entry, entry.format);
   bytes.shrink_to_fit();
   return std::make_shared<const std::string>(std::move(bytes));
 }
@@ -141,7 +179,7 @@ std::shared_ptr<const std::string> Replica::next_entry() {
 void Replica::proposed(raft::Index index) {
   PICCOLO_ASSERT(!proposed_.empty(), "each proposal has a batch");
   proposed_.back()->at = {index, driver_.raft().term()};
-  if (index != 0) return;
+  if (index != 0) return driver_.steady_time().count(proposed_time_);
   // The leader is handing over, or too much is uncommitted.
   finish(*proposed_.back(), Answer(Kind::try_again, Error::overloaded));
   proposed_.pop_back();

@@ -8,28 +8,19 @@
 #include <stdexcept>
 
 #include "lent.hpp"
+#include "member/client_port.hpp"
 #include "member/replica.hpp"
+#include "piccolo/core/offload.hpp"
 #include "piccolo/core/readiness.hpp"
+#include "piccolo/core/reload_signal.hpp"
 #include "piccolo/core/scope.hpp"
-#include "piccolo/rpc/server.hpp"
 #include "piccolo/tls/error.hpp"
 
 namespace piccolo::replication::detail {
 namespace {
 
-// After the handover, the open requests only need to deliver their answers.
-constexpr Duration client_grace = std::chrono::milliseconds(100);
-
 void require(bool holds, std::string_view problem) {
   if (!holds) throw std::invalid_argument(std::string(problem));
-}
-
-rpc::Options server_options(const MemberOptions& options) {
-  constexpr std::size_t envelope_bytes = 1024;
-  rpc::Options limits;
-  limits.message_bytes_max = options.request_bytes_max + envelope_bytes;
-  limits.requests_per_connection_max = 1024;
-  return limits;
 }
 
 }  // namespace
@@ -64,6 +55,10 @@ void check_options(const MemberOptions& options) {
   require(options.session_timeout > Duration(0) && options.sessions_max > 0 &&
               options.compare_interval > Duration(0),
           "`session_timeout`, `sessions_max` and `compare_interval` must be positive");
+  require(options.clients_max >= 1 && options.clients_max <= 10'000'000,
+          "`clients_max` must be from 1 to 10 million");
+  require(options.administrators.empty() || options.read_identity != nullptr,
+          "`administrators` names certificates, so it needs TLS");
 }
 
 class AnyMember::Impl {
@@ -72,7 +67,8 @@ class AnyMember::Impl {
       : env_(env),
         type_(std::make_shared<const MachineType>(std::move(type))),
         options_(std::move(options)),
-        observer_(observer) {
+        observer_(observer),
+        calls_(env, options_.leader_timeout) {
     check_options(options_);
   }
 
@@ -82,11 +78,13 @@ class AnyMember::Impl {
   const AnyMachine* machine() const noexcept {
     return replica_ == nullptr ? nullptr : replica_->machine();
   }
+  const UserCalls& user_calls() const noexcept { return calls_; }
 
  private:
   Result<void> load_identity();
   consensus::LinkSecurity link_security();
-  void add_handlers(rpc::Server& server, Replica& replica) const;
+  Task<void> reload_identity(ReloadSignal reloads);
+  void write_group_metrics(MetricsWriter& metrics, const Status& now) const;
   Task<Result<void>> run_with_files();
 
   Env& env_;
@@ -95,17 +93,18 @@ class AnyMember::Impl {
   store::StoreObserver* const observer_;
   std::optional<tls::Tls> members_tls_;
   std::optional<tls::Tls> clients_tls_;
+  UserCalls calls_;
   Replica* replica_ = nullptr;  // while its files are open
+  ClientPort* port_ = nullptr;
 };
 
 Task<Result<void>> AnyMember::Impl::run() {
   const Result<void> secured = load_identity();
   if (!secured) co_return secured;
   Scope helpers(env_.executor);
-  if (options_.read_identity) {
-    helpers.spawn(members_tls_->replace_on_reload(options_.read_identity));
-    helpers.spawn(clients_tls_->replace_on_reload(options_.read_identity));
-  }
+  for (const std::string& warning : type_->near_misses)
+    env_.log.warn("In {}, {}", type_->name, warning);
+  if (options_.read_identity) helpers.spawn(reload_identity(ReloadSignal(env_)));
   if (options_.metrics) {
     helpers.spawn(serve_metrics(
         env_, *options_.metrics, [this](MetricsWriter& metrics) { write_metrics(metrics); },
@@ -120,7 +119,7 @@ Task<Result<void>> AnyMember::Impl::run() {
   if (!outcome && outcome.error() == Errc::damaged_data)
     env_.log.error(
         "The files are damaged, and `members` lists no other member that has the state. Restore a "
-        "backup into a new directory");
+        "backup into a new directory, or restore from this directory, up to the damage");
   if (!outcome && is_canceled(outcome.error())) outcome = {};
   co_return outcome;
 }
@@ -147,15 +146,26 @@ consensus::LinkSecurity AnyMember::Impl::link_security() {
   return security;
 }
 
-void AnyMember::Impl::add_handlers(rpc::Server& server, Replica& replica) const {
-  server.on<Propose>([&replica](Propose&& request) { return replica.propose(request); });
-  server.on<Read>([&replica](const Read& request) { return replica.read(request); });
-  server.on<Administer>(
-      [&replica](const Administer& request) { return replica.administer(request); });
-  server.on<GetStatus>([this](const GetStatus&) { return status(); });
-  server.on_stream<Backup>([&replica](const Backup& request, rpc::ServerStream<Backup>& stream) {
-    return replica.backup(request, stream);
-  });
+// The port for members has the stricter checks. So if it refuses the files, both keep the old ones.
+Task<void> AnyMember::Impl::reload_identity(ReloadSignal reloads) {
+  for (;;) {
+    const Result<void> signaled = co_await reloads.wait();
+    if (!signaled) co_return;
+    std::expected<void, std::string> replaced;
+    try {
+      const Result<tls::Identity> identity = co_await offload(env_, options_.read_identity);
+      if (!identity) co_return;
+      replaced = members_tls_->replace(*identity);
+      if (replaced) replaced = clients_tls_->replace(*identity);
+    } catch (const std::runtime_error& error) {
+      replaced = std::unexpected(error.what());
+    }
+    if (replaced) {
+      env_.log.info("Reloaded the certificates");
+    } else {
+      env_.log.error("Keeping the old certificates: {}", replaced.error());
+    }
+  }
 }
 
 Task<Result<void>> AnyMember::Impl::run_with_files() {
@@ -175,16 +185,16 @@ Task<Result<void>> AnyMember::Impl::run_with_files() {
         local.address);
   }
 
-  Replica replica(env_, type_, options_, observer_);
+  Replica replica(env_, type_, options_, calls_, observer_);
   const Result<void> opened = co_await replica.driver().open(link_security());
   if (!opened) co_return opened;
   const Lent<Replica> lent(replica_, replica);
-  rpc::Server server(env_, clients_tls_ ? clients_tls_->acceptor() : nullptr,
-                     server_options(options_));
-  add_handlers(server, replica);
+  ClientPort port(env_, options_, clients_tls_ ? clients_tls_->acceptor() : nullptr, replica,
+                  [this] { return status(); });
+  const Lent<ClientPort> lent_port(port_, port);
   Scope tasks(env_.executor);
   tasks.spawn(replica.driver().run(*std::move(members)));
-  tasks.spawn(server.run(*std::move(clients), client_grace));
+  tasks.spawn(port.run(*std::move(clients)));
   const Result<void> outcome = co_await replica.driver().wait_for_end(&tasks);
   tasks.cancel();
   co_await tasks.join();
@@ -196,12 +206,14 @@ Status AnyMember::Impl::status() const {
   status.application = type_->name;
   status.address = options_.address.to_string();
   status.newest_version = type_->version;
+  status.protocol = client_protocol;
+  status.newest_format = type_->format;
+  status.clients = port_ == nullptr ? 0 : port_->clients();
   return status;
 }
 
 void AnyMember::Impl::write_metrics(MetricsWriter& metrics) const {
   const Status now = status();
-  const auto is_connected = [](const Status::Peer& peer) { return peer.state == "connected"; };
   metrics.flag("replication_ready", "Whether this member is ready.", now.is_ready());
   metrics.flag("replication_leader", "Whether this member is the leader.", now.role == "leader");
   metrics.flag("replication_has_leader", "Whether this member knows a leader.",
@@ -220,6 +232,23 @@ void AnyMember::Impl::write_metrics(MetricsWriter& metrics) const {
   metrics.number("replication_sessions", "Client sessions that have not expired.", now.sessions);
   metrics.number("replication_snapshot_bytes", "The size of the last snapshot.",
                  now.snapshot_bytes);
+  metrics.number("replication_clients", "Clients that are connected.", now.clients);
+  metrics.number("replication_clients_max", "The limit on clients.", options_.clients_max);
+  write_group_metrics(metrics, now);
+  if (replica_ == nullptr) return;
+  metrics.histogram("replication_sync_seconds", "The time to sync the log.",
+                    replica_->driver().sync_times());
+  metrics.number("replication_time_standstill_seconds",
+                 "On the leader, how long the time of commands will stand still.",
+                 replica_->standstill() / std::chrono::seconds(1));
+}
+
+void AnyMember::Impl::write_group_metrics(MetricsWriter& metrics, const Status& now) const {
+  const auto is_connected = [](const Status::Peer& peer) { return peer.state == "connected"; };
+  metrics.number("replication_format", "The format that the group uses.",
+                 std::uint64_t{now.format});
+  metrics.number("replication_newest_format", "The newest format that this member knows.",
+                 std::uint64_t{type_->format});
   metrics.number("replication_version", "The version that the group uses.",
                  std::uint64_t{now.version});
   metrics.number("replication_newest_version", "The version of this member's state machine.",
@@ -227,9 +256,6 @@ void AnyMember::Impl::write_metrics(MetricsWriter& metrics) const {
   metrics.number("replication_members", "The members of the group.", now.members.size());
   metrics.number("replication_connected_members", "The other members that are connected.",
                  static_cast<std::uint64_t>(std::ranges::count_if(now.members, is_connected)));
-  if (replica_ != nullptr)
-    metrics.histogram("replication_sync_seconds", "The time to sync the log.",
-                      replica_->driver().sync_times());
 }
 
 AnyMember::AnyMember(Env& env, MachineType type, MemberOptions options,
@@ -241,5 +267,6 @@ Task<Result<void>> AnyMember::run() { return impl_->run(); }
 Status AnyMember::status() const { return impl_->status(); }
 void AnyMember::write_metrics(MetricsWriter& metrics) const { impl_->write_metrics(metrics); }
 const AnyMachine* AnyMember::machine() const noexcept { return impl_->machine(); }
+const UserCalls& AnyMember::user_calls() const noexcept { return impl_->user_calls(); }
 
 }  // namespace piccolo::replication::detail

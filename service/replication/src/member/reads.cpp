@@ -5,6 +5,7 @@
 
 #include "member/replica.hpp"
 #include "piccolo/core/assert.hpp"
+#include "state/user_code.hpp"
 
 namespace piccolo::replication::detail {
 
@@ -39,7 +40,7 @@ void Replica::reads_confirmed(raft::Index index) {
 }
 
 Task<Result<Answer>> Replica::read(const Read& request) {
-  std::optional<Answer> refusal = refusal_as_leader(request.application);
+  std::optional<Answer> refusal = refusal_as_leader(request.application, request.sender);
   std::uint32_t since = request.since;
   if (!refusal) refusal = refusal_of(request.query, true, since, request.body);
   if (refusal) co_return *std::move(refusal);
@@ -47,9 +48,16 @@ Task<Result<Answer>> Replica::read(const Read& request) {
   if (!is_current) co_return redirect();
   // Other tasks can have run since `catch_up` returned.
   if (is_busy_ || machine() == nullptr) co_return redirect();
-  if (request.since > version_) co_return Answer(Answer::Kind::try_again, Error::not_upgraded);
+  if (request.since > versions_.data)
+    co_return Answer(Answer::Kind::try_again, Error::not_upgraded);
   const std::size_t query = type_->find(request.query, true).value();
-  co_return Answer(machine()->query(query, request.body).value());
+  std::string reply;
+  {
+    const ObservedCall call(&calls_, "query", type_->requests[query].name);
+    reply = machine()->query(query, request.body).value();
+  }
+  calls_.end_turn();
+  co_return answer_with(std::move(reply));
 }
 
 }  // namespace piccolo::replication::detail

@@ -1,24 +1,25 @@
-// Applies entries, compares the state, and writes and loads snapshots.
+// Applies entries, and writes and loads snapshots.
 
 #include "member/replica.hpp"
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <exception>
 #include <utility>
 
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/offload.hpp"
+#include "state/user_code.hpp"
 
 namespace piccolo::replication::detail {
 namespace {
 
 constexpr std::string_view the_snapshot = "the snapshot";
 
-consensus::Sizes sizes_for(const Probes& probes) {
+consensus::Sizes sizes_for(const MachineType& type, const Probes& probes) {
   consensus::Sizes sizes;
+  if (type.format == first_format) sizes.links.versions.newest = 8;
   sizes.slice_bytes = std::size_t{1} << 20U;
   sizes.apply_bytes = std::size_t{256} << 10U;
   sizes.batch_bytes = std::size_t{256} << 10U;
@@ -30,7 +31,7 @@ consensus::Sizes sizes_for(const Probes& probes) {
 consensus::Settings settings_for(const MachineType& type, const MemberOptions& options) {
   consensus::Settings settings;
   settings.application = type.name;
-  settings.terms = {"group", type.name, "`members`", "`address`", "`add-member`", "`restore`"};
+  settings.terms = terms_for(type.name);
   settings.self = options.address;
   settings.hosts = options.members;
   settings.client_address = HostPort(options.address.host, options.client_port).to_string();
@@ -39,17 +40,31 @@ consensus::Settings settings_for(const MachineType& type, const MemberOptions& o
   settings.log_bytes = options.log_bytes;
   settings.request_bytes = options.request_bytes_max;
   settings.version = type.version;
+  settings.format = type.format;
+  settings.holds_versions = options.hold_versions;
   return settings;
 }
 
 }  // namespace
 
+consensus::Terms terms_for(std::string_view application) {
+  return {.service = "group",
+          .program = application,
+          .hosts = "`members`",
+          .own_address = "`address`",
+          .add_command = "`member add`",
+          .restore_command = "`restore`",
+          .directory = "the --directory of a member",
+          .changes = "commands"};
+}
+
 Replica::Replica(Env& env, std::shared_ptr<const MachineType> type, const MemberOptions& options,
-                 consensus::MemberObserver* observer)
+                 UserCalls& calls, consensus::MemberObserver* observer)
     : env_(env),
       type_(std::move(type)),
       options_(options),
-      sizes_(sizes_for(env.probes)),
+      calls_(calls),
+      sizes_(sizes_for(*type_, env.probes)),
       driver_(env, settings_for(*type_, options), sizes_, *this, observer) {}
 
 const AnyMachine* Replica::machine() const noexcept {
@@ -99,12 +114,17 @@ Task<consensus::ForwardResult> Replica::execute_forwarded(consensus::ForwardedRe
 
 // ---- entries ----
 
+consensus::Versions Replica::versions_of(std::string_view entry) const {
+  const EntryStart start = start_of(entry);
+  return {start.version, start.format};
+}
+
 Result<void> Replica::apply_committed() {
   const raft::Raft& raft = driver_.raft();
   const consensus::Progress& progress = driver_.progress();
   for (std::size_t bytes = 0; progress.applied < raft.commit_index();) {
     if (is_busy_ || is_snapshot_live_ || has_stopped_) break;
-    if (bytes >= sizes_.apply_bytes) {
+    if (bytes >= sizes_.apply_bytes || calls_.time_of_turn() > options_.heartbeat) {
       driver_.wake();
       break;
     }
@@ -115,6 +135,7 @@ Result<void> Replica::apply_committed() {
       return failure(stop(fmt::format("entry {} of the log", progress.applied + 1)));
     }
   }
+  calls_.end_turn();
   state_changed_.notify();
   if (!has_stopped_) driver_.snapshots().take_if_due();
   return {};
@@ -126,33 +147,18 @@ void Replica::apply_next() {
   const raft::Position at{index, entry.term};
   Batch* const batch =
       !proposed_.empty() && proposed_.front()->at == at ? proposed_.front().get() : nullptr;
+  calls_.at_entry(index);
   const bool compares = entry.kind == raft::Entry::Kind::command &&
                         state_->apply(*entry.data, batch != nullptr ? &batch->outcomes : nullptr);
-  version_ = state_->version();
+  versions_ = {state_->version(), state_->format()};
   if (batch != nullptr) {
     finish(*batch, std::nullopt);
     proposed_.pop_front();
   }
   PICCOLO_ASSERT(proposed_.empty() || proposed_.front()->at.index > index,
                  "a leader's own entries cannot be replaced");
-  if (!compares) return driver_.applied(at, entry, 0);
-
-  // The entry only counts as applied when its digest is known.
-  const auto hash = std::make_shared<StateHash>();
-  work_apart(
-      fmt::format("entry {} of the log", index), [state = state_, hash] { *hash = state->hash(); },
-      [this, hash, at, entry, began = env_.clock.now()] {
-        constexpr int time_between_in_comparisons = 100;
-        const TimePoint now = env_.clock.now();
-        const Duration pause = (now - began) * time_between_in_comparisons;
-        next_comparison_ = saturating_add(now, std::max(options_.compare_interval, pause));
-        state_->compared(hash->value);
-        env_.probes.reached("states compared");
-        // A restart repeats the comparisons since the last snapshot, so they bring the next one
-        // closer.
-        constexpr std::uint64_t work_per_byte = 8;
-        driver_.applied(at, entry, work_per_byte * std::max<std::uint64_t>(hash->bytes, 4096));
-      });
+  if (compares) return compare(at, entry);
+  driver_.applied(at, entry, 0);
 }
 
 // ---- work on the whole state ----
@@ -203,10 +209,12 @@ void Replica::begin_snapshot() {
 Result<bool> Replica::next_slice(std::string& slice, std::size_t) {
   if (has_stopped_) return failure(std::errc::operation_canceled);
   try {
+    const ObservedCall call(&calls_, "snapshot");
     slice = snapshot_();
   } catch (...) {
     return failure(stop(the_snapshot));
   }
+  calls_.end_turn();
   if (slice.empty()) drop_snapshot();  // so that commands go on while the file is synced
   return !slice.empty();
 }
@@ -221,7 +229,7 @@ void Replica::drop_snapshot() {
 Result<void> Replica::clear() {
   state_.reset();  // first, so that the memory is not needed twice
   try {
-    state_ = std::make_shared<State>(type_);
+    state_ = std::make_shared<State>(type_, &calls_);
   } catch (...) {
     return failure(stop("its start"));
   }
@@ -230,10 +238,12 @@ Result<void> Replica::clear() {
 
 Result<void> Replica::restore(std::string_view slice) {
   try {
+    const ObservedCall call(&calls_, "restore");
     state_->restore(slice);
   } catch (...) {
     return failure(stop(the_snapshot));
   }
+  calls_.end_turn();
   return {};
 }
 
@@ -241,6 +251,6 @@ void Replica::end_restore() {
   work_apart(std::string(the_snapshot), [state = state_] { state->end_restore(); }, [] {});
 }
 
-void Replica::loaded() { version_ = state_->version(); }
+void Replica::loaded() { versions_ = {state_->version(), state_->format()}; }
 
 }  // namespace piccolo::replication::detail

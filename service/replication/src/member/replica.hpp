@@ -18,6 +18,8 @@
 #include <string>
 #include <vector>
 
+#include "member/group_time.hpp"
+#include "member/user_calls.hpp"
 #include "piccolo/consensus/detail/driver.hpp"
 #include "piccolo/core/changes.hpp"
 #include "piccolo/replication/member.hpp"
@@ -27,11 +29,14 @@
 
 namespace piccolo::replication::detail {
 
+// How the consensus code names this service and its commands. The name must outlive the result.
+consensus::Terms terms_for(std::string_view application);
+
 class Replica final : private consensus::Machine {
  public:
-  // `options` and `observer`, which may be null, must outlive it.
+  // `options`, `calls` and `observer`, which may be null, must outlive it.
   Replica(Env& env, std::shared_ptr<const MachineType> type, const MemberOptions& options,
-          consensus::MemberObserver* observer);
+          UserCalls& calls, consensus::MemberObserver* observer);
   ~Replica() = default;
 
   consensus::Driver& driver() noexcept { return driver_; }
@@ -43,14 +48,15 @@ class Replica final : private consensus::Machine {
   Task<Result<Answer>> read(const Read& request);              // reads.cpp
   Task<Result<Answer>> administer(const Administer& request);  // administration.cpp
   Task<Result<void>> backup(const Backup& request, rpc::ServerStream<Backup>& stream);
-  Status status() const;
+  Status status() const;  // status.cpp
+  Duration standstill() const noexcept { return time_.standstill(); }
 
  private:
   // Commands that share an entry.
   struct Batch {
     std::vector<LoggedCommand> commands;  // until the entry is made
     std::size_t bytes = 0;
-    std::uint32_t since = 1;  // the newest version that one of them needs
+    consensus::Versions needs;  // the newest ones that one of them needs
     raft::Position at;
     bool is_finished = false;
     std::vector<CommandOutcome> outcomes;
@@ -70,10 +76,11 @@ class Replica final : private consensus::Machine {
   void elected() override {}
   Result<void> apply_committed() override;
   void apply_next();
-  std::uint32_t data_version() const override { return version_; }
-  std::uint32_t version_of(std::string_view entry) const override { return version_in(entry); }
-  std::optional<std::uint64_t> digest() const override { return state_->digest(); }
-  bool is_busy() const override { return is_busy_; }
+  consensus::Versions versions() const override { return versions_; }
+  consensus::Versions versions_of(std::string_view entry) const override;
+  bool is_busy() const override { return is_busy_ || hashing_; }
+  bool is_pausing() const override { return is_busy_ || is_snapshot_live_; }
+  void abandon_work() override { hashing_.reset(); }
   Task<Result<void>> until_idle() override;
   void begin_snapshot() override;
   bool is_snapshot_prepared() const override { return snapshot_ != nullptr; }
@@ -90,17 +97,28 @@ class Replica final : private consensus::Machine {
   // is what was being read or written: "entry 17 of the log".
   std::error_code stop(std::string_view place);
 
+  // comparisons.cpp
+  std::optional<std::uint64_t> digest() const override { return state_->digest(); }
+  bool is_digest_current() const override { return state_->has_compared(); }
+  bool is_comparison_due() const;
+  // The entry was applied to the state, and asks for a comparison.
+  void compare(raft::Position at, const raft::Entry& entry);
+  Task<void> hash_view(std::weak_ptr<StateHash> hashing, raft::Index index, TimePoint began);
+  void end_comparison(std::uint64_t hash, TimePoint began);
+
   // commands.cpp
   std::shared_ptr<const std::string> next_entry() override;
   void proposed(raft::Index index) override;
   void not_leading() override;
   void step_ended(bool is_periodic) override;
-  std::optional<Answer> refusal_as_leader(std::string_view application) const;
+  std::optional<Answer> refusal_as_leader(std::string_view application, const Sender& sender) const;
+  std::optional<Answer> refusal_of(const LoggedCommand& command, std::uint32_t& since);
   // Raises `since` to the version that the request really needs.
   std::optional<Answer> refusal_of(std::string_view name, bool is_query, std::uint32_t& since,
                                    std::string_view body);
   Answer redirect() const;
-  bool is_comparison_due() const;
+  Answer answer_with(std::string reply) const;
+  std::uint64_t sessions_to_keep(std::size_t commands) const;
   void ask_for_entry();
   static void finish(Batch& batch, std::optional<Answer> failure);
 
@@ -114,29 +132,38 @@ class Replica final : private consensus::Machine {
   // administration.cpp
   Answer change_members(Administer::Action action, const HostPort& address);
   std::error_code backup_failed(std::string_view place, const std::error_code& why);
+
+  // status.cpp
   std::string_view problem() const;
+  std::string problem_of(const consensus::MemberStatus& member) const;
+  std::string held_back() const;
 
   Env& env_;
   const std::shared_ptr<const MachineType> type_;
   const MemberOptions& options_;
+  UserCalls& calls_;
   const consensus::Sizes sizes_;
   consensus::Driver driver_;
+  GroupTime time_{env_, driver_};
 
   // Workers share it, so that it outlives a member that stops during their work.
   std::shared_ptr<State> state_;
-  std::uint32_t version_ = consensus::first_version;  // of the state, even while it is loading
+  consensus::Versions versions_;  // of the state, even while it is loading
   bool is_busy_ = false;
   bool has_stopped_ = false;
-  bool is_snapshot_wanted_ = false;  // it can be dropped while a worker prepares it
-  Slices snapshot_;                  // null unless one is being written
-  bool is_snapshot_live_ = false;    // see `State::is_snapshot_live`
-  Changes state_changed_;            // entries were applied, or the replica is no longer busy
+  bool is_snapshot_wanted_ = false;     // it can be dropped while a worker prepares it
+  Slices snapshot_;                     // null unless one is being written
+  bool is_snapshot_live_ = false;       // see `State::is_snapshot_live`
+  std::shared_ptr<StateHash> hashing_;  // of a view, while entries are applied
+  Changes state_changed_;               // entries were applied, or the replica is no longer busy
 
   std::deque<std::shared_ptr<Batch>> collected_;
   std::size_t collected_bytes_ = 0;
   std::deque<std::shared_ptr<Batch>> proposed_;  // in the order of their positions
   bool is_entry_wanted_ = false;                 // a `raft::Propose` is waiting
+  Duration proposed_time_{0};                    // of the entry that is being proposed
   TimePoint next_comparison_;
+  std::uint64_t answered_doubts_ = 0;  // see `DigestCheck::doubts`
   TimePoint no_empty_entry_before_;
 
   std::shared_ptr<Round> arrived_;

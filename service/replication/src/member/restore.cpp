@@ -1,7 +1,9 @@
 #include "member/restore.hpp"
 
+#include <chrono>
 #include <utility>
 
+#include "piccolo/consensus/detail/fencing.hpp"
 #include "piccolo/core/error.hpp"
 
 namespace piccolo::replication::detail {
@@ -13,7 +15,66 @@ std::string complaint_for(const std::error_code& error) {
   return "cannot be restored: " + error_name(error);
 }
 
+std::int64_t milliseconds_of(WallTime time) noexcept {
+  return time.time_since_epoch() / std::chrono::milliseconds(1);
+}
+
+// Edits the first slice of a backup, which has been checked. Returns the new last index.
+std::uint64_t jump_ahead(std::string& slice, WallTime now) {
+  SnapshotHead head = rpc::Codec<SnapshotHead>::decode(slice).value();
+  const std::uint64_t clock = consensus::fence_at(milliseconds_of(now));
+  const bool follows_clock =
+      head.index_base != 0 &&
+      consensus::can_follow_clock(head.last_index(), milliseconds_of(head.time),
+                                  milliseconds_of(now));
+  head.index_base = follows_clock ? clock : consensus::jumped_fence(head.last_index(), clock);
+  head.format = newest_format;
+  slice = rpc::Codec<SnapshotHead>::encode(head);
+  return head.last_index();
+}
+
+class SalvagedState final : public consensus::Salvager {
+ public:
+  explicit SalvagedState(State& state) noexcept : state_(state) {}
+
+  Result<void> restore(std::string_view slice) override {
+    state_.restore(slice);
+    return {};
+  }
+  void end_restore() override { state_.end_restore(); }
+  std::string apply(std::string_view entry) override {
+    try {
+      state_.apply(entry, nullptr);
+    } catch (const Unreadable& error) {
+      return error.what();
+    }
+    return {};
+  }
+  void begin_snapshot() override { slices_ = state_.snapshot(std::size_t{1} << 20U); }
+  bool next_slice(std::string& slice) override {
+    slice = slices_();
+    return !slice.empty();
+  }
+
+ private:
+  State& state_;
+  Slices slices_;
+};
+
 }  // namespace
+
+Task<Result<void>> salvage_state(Env& env, std::string application, State* state,
+                                 consensus::Remains* remains) {
+  SalvagedState salvager(*state);
+  try {
+    co_return co_await consensus::salvage(env, std::move(application), &salvager, remains);
+  } catch (const Unreadable& error) {
+    remains->problem = std::string("its snapshot has ") + error.what();
+  } catch (const MachineFailed& error) {
+    remains->problem = error.what();
+  }
+  co_return failure(Errc::unknown_version);
+}
 
 Task<std::string> load_snapshot(store::SnapshotReader* reader, State* state) {
   try {
@@ -33,7 +94,7 @@ Task<std::string> load_snapshot(store::SnapshotReader* reader, State* state) {
 }
 
 Task<std::string> restore_backup(Env& env, std::string application, std::string address,
-                                 State* state) {
+                                 bool keeps_numbering, State* state, std::uint64_t* last_index) {
   constexpr std::uint64_t segment_bytes = 4096;  // the log stays empty
   std::string path(store::ServerFiles::backup_path);
   Result<store::SnapshotReader> reader =
@@ -42,8 +103,12 @@ Task<std::string> restore_backup(Env& env, std::string application, std::string 
   const std::string complaint = co_await load_snapshot(&*reader, state);
   if (!complaint.empty()) co_return complaint;
   store::ServerFiles files(env, segment_bytes, std::move(application));
-  Task<Result<void>> restoring =
-      files.restore_with(std::move(address), [](std::string_view) { return std::string(); });
+  *last_index = state->context().index;
+  const auto edit = [&, must_jump = !keeps_numbering](std::string& slice) mutable {
+    if (std::exchange(must_jump, false)) *last_index = jump_ahead(slice, env.clock.wall_now());
+    return std::string();
+  };
+  Task<Result<void>> restoring = files.restore_edited(std::move(address), edit);
   const Result<void> done = co_await std::move(restoring);
   co_return done ? std::string() : complaint_for(done.error());
 }

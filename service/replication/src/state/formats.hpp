@@ -1,20 +1,28 @@
 #pragma once
 
 // What the library stores in the log and in snapshots, encoded with `rpc::Codec`. These bytes fall
-// under the promise on stored data, and docs/reference/replication.md describes them. A change
-// that an earlier release would misread needs a new `format`.
+// under the promise on stored data, and docs/reference/replication-formats.md describes them. A
+// change that an earlier release would misread needs a new `format`. Format 2 appends fields, which
+// are left out as long as a group uses format 1.
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
 #include "piccolo/core/time.hpp"
+#include "piccolo/rpc/codec.hpp"
 
 namespace piccolo::replication::detail {
 
-inline constexpr std::uint32_t stored_format = 1;
+inline constexpr std::uint32_t first_format = 1;
+
+// From format 2 on, a command without a name is about its session, and has one of these bodies.
+inline constexpr std::string_view settle_body = "settle";    // the command with this number
+inline constexpr std::string_view release_body = "release";  // the replies below `first_open`
+inline constexpr std::string_view close_body = "close";
 
 struct LoggedCommand {
   std::uint64_t session = 0;  // 0 opens a new session, and the other fields are then unused
@@ -35,7 +43,7 @@ struct EntryStart {
 
 // The leader puts every setting that decides the effect of an entry into the entry itself.
 struct Entry {
-  std::uint32_t format = stored_format;
+  std::uint32_t format = first_format;
   std::uint32_t version = 1;         // that all members know
   std::uint32_t leader_version = 1;  // of the state machine that has checked the commands
   WallTime time;
@@ -43,15 +51,17 @@ struct Entry {
   std::uint64_t sessions_max = 0;
   bool compares = false;  // the members compute a digest of their state after this entry
   std::vector<LoggedCommand> commands;
-  auto fields() {
+  Duration elapsed{};  // since the previous entry, or less
+  auto fields_of_format_1() {
     return std::tie(format, version, leader_version, time, session_timeout, sessions_max, compares,
                     commands);
   }
+  auto fields() { return std::tuple_cat(fields_of_format_1(), std::tie(elapsed)); }
 };
 
 // The first slice of a snapshot. The sessions follow, and then the slices of the state machine.
 struct SnapshotHead {
-  std::uint32_t format = stored_format;
+  std::uint32_t format = first_format;
   std::string application;
   std::uint32_t version = 1;         // that the group uses
   std::uint32_t writer_version = 1;  // of the state machine that has written the snapshot
@@ -64,10 +74,23 @@ struct SnapshotHead {
   std::optional<std::uint64_t> digest = 0;
   bool is_sliced = false;
   std::uint64_t sessions_bytes = 0;
-  auto fields() {
+  Duration elapsed{};
+  std::uint64_t index_base = 0;  // how far restores have moved `Context::index`
+  auto fields_of_format_1() {
     return std::tie(format, application, version, writer_version, time, commands, opened_sessions,
                     replies_hash, digest, is_sliced, sessions_bytes);
   }
+  auto fields() { return std::tuple_cat(fields_of_format_1(), std::tie(elapsed, index_base)); }
+
+  std::uint64_t last_index() const noexcept { return index_base + commands; }
 };
+
+// Appends an entry, a head or a session with the fields that this format has.
+template <class T>
+void put_in_format(std::string& bytes, const T& value, std::uint32_t format) {
+  if (format > first_format) return rpc::detail::put(bytes, value, 0);
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): it only ties the members
+  rpc::detail::put(bytes, const_cast<T&>(value).fields_of_format_1(), 0);
+}
 
 }  // namespace piccolo::replication::detail

@@ -1,11 +1,22 @@
 #include "state/sessions.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "piccolo/core/random.hpp"
 #include "piccolo/rpc/codec.hpp"
+#include "state/formats.hpp"
 
 namespace piccolo::replication::detail {
+namespace {
+
+std::uint64_t bytes_of(const Session& session) noexcept {
+  std::uint64_t bytes = 0;
+  for (const auto& [number, reply] : session.replies) bytes += reply.size();
+  return bytes;
+}
+
+}  // namespace
 
 // The time is part of the id, because a group that was restored from a backup repeats `unique`.
 std::uint64_t Sessions::open(std::uint64_t unique, WallTime now) {
@@ -23,11 +34,42 @@ Session* Sessions::use(std::uint64_t id, WallTime now) {
   return &*found->second;
 }
 
-void Sessions::expire(WallTime oldest, std::uint64_t most) {
-  while (!by_use_.empty() && (by_use_.front().used_at < oldest || by_use_.size() > most)) {
-    by_id_.erase(by_use_.front().id);
-    by_use_.pop_front();
+const std::string& Sessions::save_reply(Session& session, std::uint64_t number, std::string reply) {
+  reply_bytes_ += reply.size();
+  return session.replies.emplace_hint(session.replies.end(), number, std::move(reply))->second;
+}
+
+void Sessions::release(Session& session, std::uint64_t first_open) {
+  session.first_open = std::max(session.first_open, first_open);
+  auto& replies = session.replies;
+  while (!replies.empty() && replies.begin()->first < session.first_open) {
+    reply_bytes_ -= replies.begin()->second.size();
+    replies.erase(replies.begin());
   }
+  auto& abandoned = session.abandoned;
+  abandoned.erase(abandoned.begin(), abandoned.lower_bound(session.first_open));
+}
+
+void Sessions::close(std::uint64_t id) {
+  const auto session = by_id_.extract(id).mapped();
+  reply_bytes_ -= bytes_of(*session);
+  by_use_.erase(session);
+}
+
+void Sessions::set_back(WallTime now) noexcept {
+  for (Session& session : by_use_) session.used_at = std::min(session.used_at, now);
+}
+
+void Sessions::expire(WallTime oldest, std::uint64_t most) {
+  while (!by_use_.empty() && (by_use_.front().used_at < oldest || by_use_.size() > most))
+    close(by_use_.front().id);
+}
+
+std::size_t Sessions::count_within(std::uint64_t bytes) const noexcept {
+  std::size_t count = by_use_.size();
+  std::uint64_t left = reply_bytes_;
+  for (auto oldest = by_use_.begin(); left > bytes; --count) left -= bytes_of(*oldest++);
+  return count;
 }
 
 std::uint64_t Sessions::hash() const noexcept {
@@ -36,18 +78,28 @@ std::uint64_t Sessions::hash() const noexcept {
     hash = mix(mix(hash, session.id), session.first_open);
     hash = mix(hash, static_cast<std::uint64_t>(session.used_at.time_since_epoch().count()));
     for (const auto& [number, reply] : session.replies) hash = mix(hash, number);
+    for (const std::uint64_t number : session.abandoned) hash = mix(hash, ~number);
   }
   return hash;
 }
 
-std::string Sessions::encode() const { return rpc::Codec<std::list<Session>>::encode(by_use_); }
+std::string Sessions::encode(std::uint32_t format) const {
+  std::string bytes;
+  rpc::detail::put_head(bytes, rpc::detail::Major::array, by_use_.size());
+  for (const Session& session : by_use_) put_in_format(bytes, session, format);
+  return bytes;
+}
 
 bool Sessions::decode(std::string_view bytes) {
   Result<std::list<Session>> decoded = rpc::Codec<std::list<Session>>::decode(bytes);
   if (!decoded) return false;
   by_use_ = *std::move(decoded);
   by_id_.clear();
-  for (auto each = by_use_.begin(); each != by_use_.end(); ++each) by_id_.emplace(each->id, each);
+  reply_bytes_ = 0;
+  for (auto each = by_use_.begin(); each != by_use_.end(); ++each) {
+    by_id_.emplace(each->id, each);
+    reply_bytes_ += bytes_of(*each);
+  }
   return by_id_.size() == by_use_.size();
 }
 

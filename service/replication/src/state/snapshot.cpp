@@ -54,11 +54,11 @@ bool State::is_snapshot_live() const noexcept {
 Slices State::snapshot(std::size_t slice_bytes) const {
   SnapshotCursor cursor;
   cursor.slice_bytes = slice_bytes;
-  cursor.sessions.bytes = sessions_.encode();
+  cursor.sessions.bytes = sessions_.encode(head_.format);
   SnapshotHead head = head_;
   head.is_sliced = type_->is_sliced(head_.version);
   head.sessions_bytes = cursor.sessions.bytes.size();
-  cursor.head = rpc::Codec<SnapshotHead>::encode(head);
+  put_in_format(cursor.head, head, head.format);
   Slices slices = call_user_code(encoding, [&] { return machine_->snapshot(head.is_sliced); });
   if (head.is_sliced) {
     cursor.machine = machine_;
@@ -83,7 +83,8 @@ void State::restore(std::string_view slice) {
 
 void State::restore_head(std::string_view slice) {
   Result<SnapshotHead> head = rpc::Codec<SnapshotHead>::decode(slice);
-  if (!head || head->format != stored_format || head->application.empty())
+  if (!head || head->format < first_format || head->format > type_->format ||
+      head->application.empty())
     throw Unreadable("the data of another program, or of a newer release of Piccolo");
   if (head->application != type_->name)
     throw Unreadable(
@@ -105,6 +106,8 @@ void State::restore_machine(std::string_view slice) {
 void State::end_restore() {
   if (!has_head_ || !sessions_.decode(std::exchange(saved_sessions_, {})))
     throw Unreadable("sessions that this release of Piccolo cannot decode");
+  // After `restore` has raised the format of a backup, its sessions still have wall times.
+  if (head_.format > first_format) sessions_.set_back(session_time());
   if (!head_.is_sliced) restore_machine(std::exchange(saved_fields_, {}));
   head_.writer_version = type_->version;
 }

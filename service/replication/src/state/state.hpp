@@ -1,7 +1,7 @@
 #pragma once
 
-// Everything that the log determines: the user's state machine, the sessions, the time and the
-// version. It has no clock, disk or network, so equal entries give equal states.
+// Everything that the log determines: the user's state machine, the sessions, the times and the
+// versions. It has no clock, disk or network, so equal entries give equal states.
 //
 // Members notice a divergence by their digests. At each entry that `compares`, they hash their
 // state and the replies since the previous such entry.
@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "piccolo/replication/detail/any_machine.hpp"
+#include "piccolo/replication/error.hpp"
 #include "state/formats.hpp"
 #include "state/sessions.hpp"
 
@@ -33,27 +34,50 @@ struct MachineFailed : std::runtime_error {
 };
 
 struct CommandOutcome {
-  bool has_session = true;  // otherwise the command was not executed by this entry
+  // Unless there is a reply: `session_expired` if it is unknown whether an earlier entry has
+  // executed the command, or `not_executed`.
+  std::optional<Error> error;
   std::string reply;
 };
 
+// Is told about each call of the user's code while an entry is applied.
+class CallObserver {
+ public:
+  // `request` is the name of a command or query, or empty. Both texts outlive the member.
+  virtual void begins(std::string_view function, std::string_view request) noexcept = 0;
+  virtual void ends() noexcept = 0;
+
+ protected:
+  ~CallObserver() = default;
+};
+
+// The hash of a state, which is computed slice by slice.
 struct StateHash {
+  // Returns false at the end. Throws `MachineFailed`.
+  bool add_slice();
+
   std::uint64_t value = 0;
-  std::uint64_t bytes = 0;  // of the encoded state machine
+  std::uint64_t bytes = 0;                    // of the encoded state machine
+  std::shared_ptr<const AnyMachine> machine;  // which `slices` reads
+  Slices slices;
 };
 
 // After an exception, the state is incomplete and must not be used.
 class State {
  public:
-  explicit State(std::shared_ptr<const MachineType> type);
+  // `calls` may be null.
+  explicit State(std::shared_ptr<const MachineType> type, CallObserver* calls = nullptr);
 
   // Throws `Unreadable` or `MachineFailed`. `outcomes`, unless it is null, gets one for each
-  // command. Returns whether the entry compares; if so, call `compared` with the `hash` before the
-  // next one.
+  // command. Returns whether the entry compares; if so, the digest is unknown until `compared` gets
+  // the hash of the state after this entry.
   bool apply(std::string_view entry, std::vector<CommandOutcome>* outcomes);
-  // This reads the whole state, so it belongs on a worker. Throws `MachineFailed`.
+  // These two read the whole state, so they belong on a worker, and throw `MachineFailed`. The
+  // second only begins the work. If `has_views`, entries may be applied while it is finished.
   StateHash hash() const;
+  StateHash begin_hash() const;
   void compared(std::uint64_t hash) noexcept;
+  bool has_views() const noexcept;
 
   // Returns a snapshot in slices of about this size; a state machine with sliced snapshots chooses
   // its own. This call belongs on a worker too. It and its result throw `MachineFailed`.
@@ -67,24 +91,36 @@ class State {
 
   const AnyMachine& machine() const noexcept { return *machine_; }
   std::uint32_t version() const noexcept { return head_.version; }
+  std::uint32_t format() const noexcept { return head_.format; }
+  // That of the last command, but with the times of the last entry.
+  Context context() const noexcept {
+    return {head_.last_index(), head_.time, head_.version, head_.elapsed};
+  }
   std::uint64_t commands() const noexcept { return head_.commands; }
-  std::size_t sessions() const noexcept { return sessions_.size(); }
+  const Sessions& sessions() const noexcept { return sessions_; }
   // That of the last comparison. It is unknown for a while after a snapshot of another version.
   std::optional<std::uint64_t> digest() const noexcept { return head_.digest; }
   bool has_changed_since_comparison() const noexcept { return has_changed_ || !head_.digest; }
+  // Whether that comparison was made here, and did not come with a snapshot.
+  bool has_compared() const noexcept { return has_compared_; }
 
  private:
   void begin_entry(const Entry& entry);
   CommandOutcome execute(const LoggedCommand& command, const Entry& entry);
+  CommandOutcome control(Session& session, const LoggedCommand& command);
+  WallTime session_time() const noexcept;
   std::string run_command(const LoggedCommand& command, const Entry& entry);
   void restore_head(std::string_view slice);
   void restore_machine(std::string_view slice);
 
   const std::shared_ptr<const MachineType> type_;
   const std::shared_ptr<AnyMachine> machine_;
+  CallObserver* const calls_;
   SnapshotHead head_;
   Sessions sessions_;
   bool has_changed_ = true;
+  bool has_compared_ = false;
+  std::optional<std::uint64_t> compared_replies_;  // their hash, until that of the state is known
 
   // While a snapshot is restored:
   bool has_head_ = false;
@@ -92,7 +128,7 @@ class State {
   std::string saved_fields_;
 };
 
-// The version of an entry, or 0 if it cannot be read.
-std::uint32_t version_in(std::string_view entry);
+// The format and the version of an entry. Both are 0 if it cannot be read.
+EntryStart start_of(std::string_view entry);
 
 }  // namespace piccolo::replication::detail

@@ -23,4 +23,22 @@ auto call_user_code(const Name& name, const Call& call) {
   }
 }
 
+// Tells the observer, which may be null, about a call while it exists.
+class ObservedCall {
+ public:
+  ObservedCall(CallObserver* calls, std::string_view function,
+               std::string_view request = {}) noexcept
+      : calls_(calls) {
+    if (calls_ != nullptr) calls_->begins(function, request);
+  }
+  ~ObservedCall() {
+    if (calls_ != nullptr) calls_->ends();
+  }
+  ObservedCall(const ObservedCall&) = delete;
+  ObservedCall& operator=(const ObservedCall&) = delete;
+
+ private:
+  CallObserver* const calls_;
+};
+
 }  // namespace piccolo::replication::detail

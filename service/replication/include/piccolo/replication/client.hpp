@@ -35,6 +35,34 @@ struct ClientOptions {
   Duration attempt_timeout = std::chrono::seconds(1);
 };
 
+namespace detail {
+struct ProposalState;
+std::shared_ptr<ProposalState> new_proposal(std::string name, std::uint32_t since,
+                                            std::string body);
+}  // namespace detail
+
+// One command whose outcome can be found out later, with `Client::settle`.
+//
+//   const replication::Proposal payment(transfer);
+//   Result<bool> paid = co_await bank.submit(payment, 5s);
+//   if (!paid && may_have_been_executed(paid.error())) paid = co_await bank.settle(payment, 30s);
+//
+// It belongs to the first client that it is used with, and may outlive that client. Its copies
+// stand for the same command. It is only in memory, so a program that restarts needs ids of its
+// own.
+template <class Command>
+class Proposal {
+ public:
+  explicit Proposal(const Command& command)
+      : state_(detail::new_proposal(std::string(Command::name), detail::since_of<Command>(),
+                                    rpc::Codec<Command>::encode(command))) {}
+
+ private:
+  template <StateMachine M>
+  friend class Client;
+  std::shared_ptr<detail::ProposalState> state_;
+};
+
 // Finds the leader of a group, retries requests, and administers the group.
 // It is the part of `Client` that does not depend on the type of the state machine.
 //
@@ -50,8 +78,12 @@ class ClientBase {
   ClientBase(const ClientBase&) = delete;
   ClientBase& operator=(const ClientBase&) = delete;
 
-  // Keeps the members connected until it is canceled. Requests only work while it runs.
+  // Keeps the members connected until it is canceled. Requests only work while it runs. If the
+  // group still keeps a large reply for this client, it then takes up to 200 ms to release that.
   Task<void> run();
+  // Lets the group forget this client now, instead of after `session_timeout`. It does nothing
+  // while a command is open, and a later command opens a new session.
+  Task<Result<void>> close_session(Duration timeout);
 
   // These three take a member's `MemberOptions::address`, and wait until the change is complete.
   // After a timeout, the leader may still carry it out.
@@ -67,13 +99,19 @@ class ClientBase {
 
   // Asks one member, by its host and client port. It fails like `rpc::Client::call`.
   Task<Result<Status>> status(HostPort member, Duration timeout);
+  // Finds the leader, and asks it.
+  Task<Result<Status>> status_of_leader(Duration timeout);
 
   // Passes a backup to `write`, part by part. It contains every command that was acknowledged
   // before this call. If the transfer breaks off, it fails like `rpc::ClientStream::receive`. After
-  // an error, the parts so far are useless.
+  // an error, the parts so far are useless. The log has a warning if the members have diverged.
   Task<Result<void>> backup(std::function<void(std::string_view part)> write, Duration timeout);
 
-  // `Client::propose` and `Client::read` for a request that is encoded already.
+  // The functions of `Client` for a request that is encoded already.
+  Task<Result<std::string>> submit_encoded(std::shared_ptr<detail::ProposalState> proposal,
+                                           Duration timeout);
+  Task<Result<std::string>> settle_encoded(std::shared_ptr<detail::ProposalState> proposal,
+                                           Duration timeout);
   Task<Result<std::string>> propose_encoded(std::string name, std::uint32_t since, std::string body,
                                             Duration timeout);
   Task<Result<std::string>> read_encoded(std::string name, std::uint32_t since, std::string body,
@@ -104,7 +142,28 @@ class Client : public ClientBase {
                         rpc::Codec<Command>::encode(command), timeout));
   }
 
+  // Like `propose`, for a command that may have to be settled. If it is submitted again after an
+  // error, it is still executed at most once. Only one task at a time may submit it.
+  template <class Command>
+  [[nodiscard]] Task<Result<typename Command::Reply>> submit(const Proposal<Command>& proposal,
+                                                             Duration timeout) {
+    static_assert(detail::is_listed<Command, typename M::Commands>,
+                  "a `Proposal` takes one of the state machine's `Commands`");
+    return decoded<typename Command::Reply>(submit_encoded(proposal.state_, timeout));
+  }
+
+  // Returns the reply of a command whose `submit` has failed or was canceled. If it fails with
+  // `not_executed`, the command never will be executed. With any other error it cannot tell, and
+  // may be called again. Until the group uses format 2, it executes a command that is still
+  // missing.
+  template <class Command>
+  [[nodiscard]] Task<Result<typename Command::Reply>> settle(const Proposal<Command>& proposal,
+                                                             Duration timeout) {
+    return decoded<typename Command::Reply>(settle_encoded(proposal.state_, timeout));
+  }
+
   // The reply is linearizable: it reflects every command that was acknowledged before this call.
+  // A command with an unknown outcome can still be executed later, so a query cannot settle one.
   template <class Query>
   [[nodiscard]] Task<Result<typename Query::Reply>> read(const Query& query, Duration timeout) {
     static_assert(detail::is_listed<Query, typename M::Queries>,

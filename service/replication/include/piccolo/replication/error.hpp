@@ -29,6 +29,11 @@ enum class Error : std::uint8_t {
   no_majority = 15,
   // `Member::run` has ended, because a function of the state machine has thrown an exception.
   machine_failed = 16,
+  // The request was not executed, and never will be.
+  not_executed = 17,  // `Client::settle` has made sure of that
+  too_many_clients = 18,
+  not_permitted = 19,  // the client is none of the leader's `administrators`
+  other_group = 20,
 };
 
 std::error_code make_error_code(Error error) noexcept;

@@ -63,12 +63,25 @@ struct MemberOptions {
   // The members compare their states this often while commands arrive. A large state is compared
   // less often, so that it takes at most a hundredth of the time.
   Duration compare_interval = std::chrono::seconds(1);
+  // If the replies in all sessions exceed this, the group forgets the least recent clients early.
+  std::uint64_t session_bytes_max = std::uint64_t{64} << 20U;
+  // The leader refuses the commands and queries of further clients, but still serves operators.
+  // Each client has a connection to every member.
+  std::size_t clients_max = 50'000;
+  // The names in the certificates that may change the members or the leader, or take a backup. If
+  // it is empty, all clients may.
+  std::vector<std::string> administrators = {};
+  // Keeps an existing group at its present version and format, so that this member and the others
+  // can still go back to their old program.
+  bool hold_versions = false;
 };
 
 namespace detail {
 
 // Throws std::invalid_argument for an option that cannot work.
 void check_options(const MemberOptions& options);
+
+class UserCalls;
 
 // `Member` without the type of its state machine.
 class AnyMember {
@@ -83,6 +96,7 @@ class AnyMember {
   Status status() const;
   void write_metrics(MetricsWriter& metrics) const;
   const AnyMachine* machine() const noexcept;
+  const UserCalls& user_calls() const noexcept;
 
  private:
   class Impl;

@@ -4,8 +4,8 @@
 //
 //   int main(int argc, char** argv) { return piccolo::replication::run_main<Bank>(argc, argv); }
 //
-// It has the commands `serve`, `status`, `call`, `add-member`, `remove-member`,
-// `transfer-leadership`, `backup` and `restore`. See `--help` and docs/reference/replication.md.
+// It has the commands `serve`, `status`, `call`, `member`, `backup` and `restore`. See `--help` and
+// docs/reference/replication-operations.md.
 
 #include "piccolo/replication/detail/machine_of.hpp"
 

@@ -42,12 +42,17 @@ namespace piccolo::replication {
 
 // Gives `apply` the facts that are the same on all members, such as the time.
 struct Context {
-  // The number of this command among all that the group has executed, counted from 1.
+  // Rises by one with each command, from 1, and jumps ahead when the group is restored from a
+  // backup. So it never repeats.
   std::uint64_t index = 0;
-  // The leader's wall clock when it logged the command. It never goes back.
+  // The leader's wall clock when it logged the command. It never goes back, and does not follow a
+  // clock that is far ahead of a majority's. Use it for dates, and `elapsed` for deadlines.
   WallTime time;
   // The version that the whole group uses. During a rolling upgrade, it is still the old one.
   std::uint32_t version = 1;
+  // A steady time that never runs ahead of the real one, whatever the wall clocks say. It stands
+  // still while the group is down, and is 0 until the group uses format 2.
+  Duration elapsed{0};
 
   bool operator==(const Context&) const = default;
 };

@@ -19,6 +19,9 @@
 
 namespace piccolo::replication::detail {
 
+// The version of what the library itself stores in entries and snapshots.
+inline constexpr std::uint32_t newest_format = 2;
+
 // Returns the next slice of a snapshot, or an empty string at the end.
 using Slices = std::function<std::string()>;
 
@@ -41,7 +44,8 @@ class AnyMachine {
   virtual bool restore(std::string_view slice, bool is_sliced) = 0;
 };
 
-// How well some bytes match the type of a request.
+// How well some bytes match the type of a request. `lacks_fields` also stands for bytes that cannot
+// show this, because a field would be inside an empty container.
 enum class Fit : std::uint8_t { complete, lacks_fields, has_unknown_fields, invalid };
 
 constexpr bool is_understood(Fit fit) { return fit == Fit::complete || fit == Fit::lacks_fields; }
@@ -65,6 +69,8 @@ struct MachineType {
   bool applies_during_snapshot = false;
   std::vector<RequestType> requests;  // the commands, and then the queries
   std::function<std::shared_ptr<AnyMachine>()> create;
+  std::vector<std::string> near_misses = {};  // warnings about members that the library ignores
+  std::uint32_t format = newest_format;       // tests lower it, to act as an earlier release
 
   bool is_sliced(std::uint32_t in_version) const noexcept {
     return sliced_since != 0 && in_version >= sliced_since;
@@ -75,5 +81,11 @@ struct MachineType {
 
 // An encoded value for people, such as `{from: 0, to: 1}`.
 std::string text_of(std::string_view bytes, rpc::detail::Shape shape);
+// The same, but quotes and backslashes in strings are escaped, so different values never look
+// alike.
+std::string exact_text_of(std::string_view bytes, rpc::detail::Shape shape);
+
+// For the encoding of a state whose nesting has no limit.
+void call_on_large_stack(const std::function<void()>& function);
 
 }  // namespace piccolo::replication::detail

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <concepts>
 #include <expected>
+#include <limits>
 #include <span>
 #include <string>
 #include <tuple>
@@ -38,7 +39,12 @@ std::string parse_word(const std::string& word, T& field) {
   } else if constexpr (requires { std::from_chars(word.data(), word.data(), field); }) {
     const char* const end = word.data() + word.size();
     const auto [stop, error] = std::from_chars(word.data(), end, field);
-    return error == std::errc() && stop == end ? "" : "a number that fits the field";
+    bool is_number = error == std::errc() && stop == end;
+    if constexpr (std::floating_point<T>) {  // `nan` and `inf` are not
+      using Limits = std::numeric_limits<T>;
+      is_number = is_number && field >= Limits::lowest() && field <= Limits::max();
+    }
+    return is_number ? "" : "a number that fits the field";
   } else {
     return "a value that only a `replication::Client` can send";
   }

@@ -14,67 +14,18 @@
 
 #include "piccolo/replication/detail/any_machine.hpp"
 #include "piccolo/replication/detail/from_words.hpp"
+#include "piccolo/replication/detail/makeup.hpp"
+#include "piccolo/replication/detail/optional_members.hpp"
 #include "piccolo/rpc/codec.hpp"
 #include "piccolo/rpc/detail/shape_of.hpp"
 #include "piccolo/rpc/options.hpp"
 
 namespace piccolo::replication::detail {
 
-template <class R>
-consteval std::uint32_t since_of() {
-  if constexpr (requires { R::since; }) return R::since;
-  return 1;
-}
-
-template <class M>
-consteval std::uint32_t version_of() {
-  if constexpr (requires { M::version; }) return M::version;
-  return 1;
-}
-
-template <class M>
-concept HasSlices = requires(const M& constant, M& machine, std::string_view slice) {
-  { constant.snapshot()() } -> std::convertible_to<std::string>;
-  machine.restore(slice);
-};
-
 template <class T, class Tuple>
 inline constexpr bool is_listed = false;
 template <class T, class... Listed>
 inline constexpr bool is_listed<T, std::tuple<Listed...>> = (std::same_as<T, Listed> || ...);
-
-// What a type and all of its parts are like.
-struct Makeup {
-  bool has_hash_table = false;
-  bool is_deep = false;  // the search has given up, as it does for a recursive type
-};
-
-template <class T, int Depth = 24>
-consteval Makeup makeup_of();
-
-template <int Depth, template <class...> class List, class... Parts>
-consteval Makeup makeup_of_parts(std::type_identity<List<Parts...>>) {
-  return {(detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().has_hash_table || ...),
-          (detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().is_deep || ...)};
-}
-
-template <class T, int Depth>
-consteval Makeup makeup_of() {
-  using rpc::detail::is_a;
-  if constexpr (requires { typename T::hasher; }) {
-    return {.has_hash_table = true};
-  } else if constexpr (Depth == 0) {
-    return {.is_deep = true};
-  } else if constexpr (rpc::detail::HasFields<T>) {
-    return detail::makeup_of<decltype(std::declval<T&>().fields()), Depth - 1>();
-  } else if constexpr (is_a<T, std::tuple> || is_a<T, std::variant> || is_a<T, std::pair>) {
-    return detail::makeup_of_parts<Depth - 1>(std::type_identity<T>());
-  } else if constexpr (requires { typename T::value_type; }) {
-    return detail::makeup_of<typename T::value_type, Depth - 1>();
-  } else {
-    return {};
-  }
-}
 
 template <class Reply, class Call>
 std::string encoded_reply(const Call& call) {
@@ -85,7 +36,12 @@ std::string encoded_reply(const Call& call) {
     call();
     return {};
   } else {
-    return rpc::Codec<Reply>::encode(call());
+    const Reply reply = call();
+    try {
+      return rpc::Codec<Reply>::encode(reply);
+    } catch (const rpc::detail::TooDeep&) {
+      return "\xff";  // no client can decode it, so this fails one request instead of the group
+    }
   }
 }
 
@@ -130,7 +86,7 @@ template <class R>
 Fit fit_of(std::string_view body) {
   const Result<R> request = rpc::Codec<R>::decode(body);
   if (!request) return Fit::invalid;
-  // `apply` may store the request deeper in the state, which must still fit into a snapshot.
+  // `apply` may store the request deeper in a slice, or return it in a reply.
   if constexpr (makeup_of<R>().is_deep) {
     try {
       std::string unused;
@@ -141,7 +97,8 @@ Fit fit_of(std::string_view body) {
   }
   const std::size_t size = rpc::Codec<R>::encode(*request).size();
   if (size < body.size()) return Fit::has_unknown_fields;
-  return size > body.size() ? Fit::lacks_fields : Fit::complete;
+  const bool may_be_older = since_of<R>() > 1 && !detail::shows_all_structs(*request);
+  return size > body.size() || may_be_older ? Fit::lacks_fields : Fit::complete;
 }
 
 template <class M, class R, bool IsQuery>
@@ -196,6 +153,7 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     }
     if constexpr (requires { M::applies_during_snapshot; })
       type.applies_during_snapshot = M::applies_during_snapshot;
+    type.near_misses = near_misses_of<M, Commands..., Queries...>();
     return type;
   }
 
@@ -213,7 +171,7 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     return functions.at(request - sizeof...(Commands))(state_, body);
   }
   void upgrade([[maybe_unused]] std::uint32_t version) override {
-    if constexpr (requires { state_.upgrade(version); }) state_.upgrade(version);
+    if constexpr (HasUpgrade<M>) state_.upgrade(version);
   }
 
   Slices snapshot([[maybe_unused]] bool is_sliced) const override {
@@ -223,7 +181,8 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
         return [cursor = std::make_shared<Cursor>(state_.snapshot())] { return (*cursor)(); };
     }
     std::string whole;
-    if constexpr (rpc::detail::HasFields<M>) rpc::detail::put(whole, state_, 0);
+    if constexpr (rpc::detail::HasFields<M>)
+      with_enough_stack([&] { rpc::detail::put(whole, state_, rpc::detail::unlimited_depth); });
     return [bytes = std::move(whole)]() mutable { return std::exchange(bytes, {}); };
   }
   bool restore([[maybe_unused]] std::string_view slice, bool is_sliced) override {
@@ -232,12 +191,25 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     }
     if constexpr (rpc::detail::HasFields<M>) {
       rpc::detail::CborReader reader(slice);
-      if (!is_sliced) return rpc::detail::get(reader, state_, 0) && reader.is_at_end();
+      bool is_read = false;
+      const auto read = [&] {
+        is_read = rpc::detail::get(reader, state_, rpc::detail::unlimited_depth);
+      };
+      if (!is_sliced) with_enough_stack(read);
+      if (!is_sliced) return is_read && reader.is_at_end();
     }
     return is_sliced && HasSlices<M>;
   }
 
  private:
+  template <class Function>
+  static void with_enough_stack(const Function& function) {
+    if constexpr (makeup_of<M>().is_deep) {
+      call_on_large_stack(function);
+    } else {
+      function();
+    }
+  }
   static consteval bool has_distinct_names() {
     std::array<std::string_view, sizeof...(Commands) + sizeof...(Queries)> names{Commands::name...,
                                                                                  Queries::name...};

@@ -1,0 +1,112 @@
+#pragma once
+
+// Finds the optional members of a state machine and its requests, and warns about members that have
+// such a name but do not fit. Those compile, and are ignored.
+
+#include <concepts>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <type_traits>
+#include <vector>
+
+#include "piccolo/rpc/codec.hpp"
+
+namespace piccolo::replication::detail {
+
+template <class R>
+concept HasSince =
+    requires { typename std::integral_constant<bool, static_cast<std::uint32_t>(R::since) == 0>; };
+template <class M>
+concept HasVersion = requires {
+  typename std::integral_constant<bool, static_cast<std::uint32_t>(M::version) == 0>;
+};
+
+template <class R>
+consteval std::uint32_t since_of() {
+  if constexpr (HasSince<R>) return R::since;
+  return 1;
+}
+
+template <class M>
+consteval std::uint32_t version_of() {
+  if constexpr (HasVersion<M>) return M::version;
+  return 1;
+}
+
+template <class M>
+concept HasSlices = requires(const M& constant, M& machine, std::string_view slice) {
+  { constant.snapshot()() } -> std::convertible_to<std::string>;
+  machine.restore(slice);
+};
+
+template <class M>
+concept HasUpgrade = requires(M& machine, std::uint32_t version) { machine.upgrade(version); };
+
+// If `M` has one of these names in any form, even a private or overloaded one, it is ambiguous in
+// `BothNames<M>`.
+struct OptionalNames {
+  int upgrade, snapshot, restore;
+};
+template <class M>
+struct BothNames : std::conditional_t<std::is_final_v<M>, std::tuple<>, M>, OptionalNames {};
+
+template <class M>
+concept NamesUpgrade = requires { &M::upgrade; } || !requires { &BothNames<M>::upgrade; };
+template <class M>
+concept NamesSnapshot = requires { &M::snapshot; } || !requires { &BothNames<M>::snapshot; };
+template <class M>
+concept NamesRestore = requires { &M::restore; } || !requires { &BothNames<M>::restore; };
+
+// Whether something that is named like a constant of the library is ordinary data of `T`.
+template <class T, class Pointer>
+bool is_ordinary_data([[maybe_unused]] Pointer member) {
+  if constexpr (!std::is_member_object_pointer_v<Pointer>) {
+    return false;
+  } else if constexpr (rpc::detail::HasFields<T>) {
+    const auto whole = std::make_unique<T>();
+    [[maybe_unused]] const void* const place = std::addressof((*whole).*member);
+    return std::apply([&](auto&... each) { return ((place == std::addressof(each)) || ...); },
+                      rpc::detail::fields_of(*whole));
+  } else {
+    return true;
+  }
+}
+
+template <class R>
+void add_near_misses_of_request([[maybe_unused]] std::vector<std::string>& warnings) {
+  if constexpr (!HasSince<R> && requires { &R::since; }) {
+    if (detail::is_ordinary_data<R>(&R::since)) return;
+    warnings.push_back("the member `since` of the request `" + std::string(R::name) +
+                       "` is ignored; declare it as `static constexpr int since`, or list it in "
+                       "`fields()` if it is data");
+  }
+}
+
+template <class M, class... Requests>
+std::vector<std::string> near_misses_of() {
+  std::vector<std::string> warnings;
+  if constexpr (NamesUpgrade<M> && !HasUpgrade<M>) {
+    warnings.emplace_back(
+        "the member `upgrade` is never called; declare it as a public `void upgrade(std::uint32_t "
+        "version)`, or rename it");
+  }
+  if constexpr ((NamesSnapshot<M> || NamesRestore<M>) && !HasSlices<M>) {
+    warnings.emplace_back(
+        "snapshots use `fields()`, and never call `snapshot` or `restore`; slices need both a "
+        "`snapshot() const` that returns a function, and a `restore(std::string_view)`");
+  }
+  if constexpr (!HasVersion<M> && requires { &M::version; }) {
+    if (!detail::is_ordinary_data<M>(&M::version)) {
+      warnings.emplace_back(
+          "the member `version` is ignored; declare it as `static constexpr int version`, or list "
+          "it in `fields()` if it is data");
+    }
+  }
+  (detail::add_near_misses_of_request<Requests>(warnings), ...);
+  return warnings;
+}
+
+}  // namespace piccolo::replication::detail
