@@ -167,7 +167,7 @@ TEST_CASE("a version that cannot take over from the old one is found") {
                  {failed, "`Negate", "static constexpr int since = 2;"});
   const auto gets = [](Draws&) -> replication::Request<Retyped> { return Get{"a"}; };
   expect_failure(replication::upgrade_world<Tally, Retyped>(&adds<Tally>, gets, anything),
-                 {failed, "version 2 of Tally cannot read the command `Add"});
+                 {failed, "version 2 of Tally cannot read ", "`Add {key: "});
   expect_failure(
       replication::upgrade_world<Tally, Recounted>(&adds<Tally>, &adds<Recounted>, anything),
       {failed, "cannot read a snapshot of version 1"});

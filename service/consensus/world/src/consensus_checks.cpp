@@ -129,6 +129,7 @@ void ConsensusChecks::Replica::restored(raft::Position last_included, std::uint6
 }
 
 void ConsensusChecks::Replica::data_differs(raft::ServerId, raft::Position at) {
+  if (all_.on_outvoted) return;
   all_.sim_.violated(
       "digests",
       fmt::format("n{} reports that a member has other data after entry {}", node_ + 1, at.index));

@@ -141,17 +141,21 @@ bool MemberMachines::could_lose_all_copies(std::size_t emptied) const {
 }
 
 void MemberMachines::replace(std::size_t node) {
-  later(Duration(0), [this, node](World& world) {
+  later(Duration(0), [this, node](World&) {
     std::vector<std::size_t> others = healthy();
     std::erase(others, node);
     if (!replicas_.have_majority(others) || could_lose_all_copies(node)) return;
     sim_.note(fmt::format("the administrator deletes the files of n{}", node + 1));
-    const auto process = static_cast<ProcessId>(node);
-    const bool was_running = world.running(process);
-    replicas_.lose_files(node);
-    nodes_[node].must_delete_files = true;
-    if (was_running) world.restart(process);
+    wipe(node);
   });
+}
+
+void MemberMachines::wipe(std::size_t node) {
+  const auto process = static_cast<ProcessId>(node);
+  const bool was_running = sim_.world().running(process);
+  replicas_.lose_files(node);
+  nodes_[node].must_delete_files = true;
+  if (was_running) sim_.world().restart(process);
 }
 
 void MemberMachines::connecting(ProcessId process, const Endpoint&) {

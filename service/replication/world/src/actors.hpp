@@ -18,7 +18,13 @@ struct Stage {
   Group& group;
   bool has_old = false;
   // After the faults: the healthy members are no majority, so nothing needs to work again.
-  sim::Condition is_hopeless;
+  sim::Condition is_hopeless = nullptr;
+  // The user may add further programs. Their checks would not expect a restore or a divergence.
+  std::size_t own_processes = 0;
+  bool has_divergence = false;
+
+  bool is_alone() const { return sim.world().process_count() == own_processes; }
+  bool is_calm() const { return sim.healed() && !group.awaits_restore(); }
 };
 
 // clients.cpp. Returns a condition that is true when all clients have been served after the faults.
@@ -27,7 +33,8 @@ sim::Condition add_clients(const Stage& stage);
 // stragglers.cpp. Until the faults end, it sends old commands again, as a slow network could.
 Task<void> send_stragglers(Env& env, const Stage* stage);
 
-// administrator.cpp. It changes the members, restarts them, wipes their disks and takes backups.
+// administrator.cpp. It changes the members, restarts them, wipes their disks, sets their clocks
+// wrongly, takes backups and restores one.
 // Returns a condition that is true when it has brought back all members after the faults.
 sim::Condition add_administrator(const Stage& stage);
 // Loads the snapshot of opened files, and checks its state. Returns what is wrong, or an empty

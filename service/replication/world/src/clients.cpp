@@ -9,6 +9,7 @@
 
 #include "actors.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/core/with_timeout.hpp"
 #include "watched.hpp"
 
 namespace piccolo::replication::detail {
@@ -25,6 +26,26 @@ struct ClientPlan {
   std::size_t served_tasks = 0;
 };
 
+// Submits a command, which it sometimes cancels, and settles it if the outcome is unknown.
+Task<Result<std::string>> submit_and_settle(Env& env, ClientBase* client, const Stage* stage,
+                                            const Referee::Call* call, Duration timeout,
+                                            Draws* draws) {
+  const auto proposal = new_proposal(std::string(call->type->name), call->type->since,
+                                     with_tag(call->tag, call->body));
+  const Duration canceled_after =
+      draws->chance(1, 4) && !stage->is_calm()
+          ? draws->between(Duration(1), stage->group.request_time() / 100)
+          : 2 * timeout;
+  Task<Result<std::string>> submitting = client->submit_encoded(proposal, timeout);
+  Result<std::string> reply =
+      co_await with_timeout(env.clock, canceled_after, std::move(submitting));
+  for (int tries = 0; tries < 2 && !reply && may_have_been_executed(reply.error()); ++tries) {
+    if (is_canceled(reply.error())) break;
+    reply = co_await client->settle_encoded(proposal, stage->group.request_time());
+  }
+  co_return reply;
+}
+
 Task<void> send_requests(Env& env, ClientBase* client, ClientPlan* plan, std::size_t task) {
   const Stage& stage = *plan->stage;
   Draws draws = env.random.stream("workload", task);
@@ -33,7 +54,7 @@ Task<void> send_requests(Env& env, ClientBase* client, ClientPlan* plan, std::si
     const Result<void> slept =
         co_await env.clock.sleep_for(timing.between(Duration(0), plan->longest_pause));
     if (!slept) co_return;
-    const bool is_after_faults = stage.sim.healed();
+    const bool is_after_faults = stage.is_calm();
     const std::optional<Referee::Call> call = stage.referee.draw(plan->is_old, draws);
     if (!call) co_return;
     // Some callers give up while their command is on its way.
@@ -44,18 +65,23 @@ Task<void> send_requests(Env& env, ClientBase* client, ClientPlan* plan, std::si
     const RequestType& type = *call->type;
     const std::uint64_t began = stage.checks.ledger().moment();
     const auto send = type.is_query ? &ClientBase::read_encoded : &ClientBase::propose_encoded;
-    Task<Result<std::string>> exchange = (client->*send)(std::string(type.name), type.since,
-                                                         with_tag(call->tag, call->body), timeout);
+    Task<Result<std::string>> exchange =
+        !type.is_query && timing.chance(1, 3)
+            ? submit_and_settle(env, client, &stage, &*call, timeout, &timing)
+            : (client->*send)(std::string(type.name), type.since, with_tag(call->tag, call->body),
+                              timeout);
     const Result<std::string> reply = co_await std::move(exchange);
     stage.referee.finished(*call, reply);
     // Such a read is only wrong if the leader has just been deposed, which is too rare to wait for.
-    if (reply && type.is_query && stage.checks.ledger().confirmed_read < began)
+    if (reply && type.is_query && !stage.group.is_restored() &&
+        stage.checks.ledger().confirmed_read < began)
       stage.sim.violated(
           "reads",
           fmt::format("`{}` was answered, but no majority has confirmed a leader since it began",
                       type.name));
     // A member that stays down can keep the group from raising its version.
     if (is_after_faults && (reply || reply.error() == Error::not_upgraded)) ++successes;
+    if (timing.chance(1, 40)) co_await client->close_session(timeout);
   }
   ++plan->served_tasks;
 }

@@ -17,11 +17,13 @@ constexpr std::string_view once_check = "commands take effect once";
 constexpr std::string_view order_check = "members execute the same commands";
 constexpr std::string_view reads_check = "reads are linearizable";
 constexpr std::string_view errors_check = "errors are true";
+constexpr std::string_view time_check = "time";
 
 }  // namespace
 
-Referee::Referee(sim::Simulation& sim, const Subject& subject, const Subject* old)
-    : sim_(sim), subject_(subject), old_(old), reference_(subject, old) {
+Referee::Referee(sim::Simulation& sim, const Subject& subject, const Subject* old,
+                 TimeChecks& times)
+    : sim_(sim), subject_(subject), old_(old), times_(times), reference_(subject, old) {
   for (const std::string_view check :
        {deterministic_check, snapshot_check, invariant_check, upgrade_check, exception_check})
     sim.group_by_name(std::string(check));
@@ -61,13 +63,30 @@ std::uint32_t Referee::version_after(std::size_t steps) const noexcept {
   return steps == 0 ? 1 : executions_[steps - 1].step.context.version;
 }
 
+void Referee::restored(std::size_t steps) {
+  given_out_ = last_context_.index;
+  tags_before_restore_ = asked_.size();
+  times_.restored();
+  executions_.resize(steps);
+  last_context_ = {};
+  judge([this] {
+    reference_.begin();
+    for (const Execution& each : executions_) {
+      reference_.execute(each.step);
+      if (!each.step.name.empty()) last_context_ = each.step.context;
+    }
+  });
+}
+
 // ---- clients ----
 
 std::optional<Referee::Call> Referee::draw(bool is_old, Draws& draws) {
   if (!begin()) return std::nullopt;
   const Subject& version = subject(is_old);
   DrawnRequest drawn = version.workload(draws, reference_.latest(is_old));
-  asked_.emplace_back().steps_before = steps();
+  Asked& asked = asked_.emplace_back();
+  asked.began = times_.now();
+  asked.steps_before = steps();
   return Call{asked_.size(), &version.type.requests[drawn.request], std::move(drawn.body)};
 }
 
@@ -78,7 +97,10 @@ std::string Referee::describe(const Call& call) const {
 
 void Referee::finished(const Call& call, const Result<std::string>& reply) {
   judge([&] {
-    if (!reply) check_error(call, reply.error());
+    // The old group may have answered it, so only a denial must still be true.
+    const bool is_from_before = call.tag <= tags_before_restore_;
+    if (is_from_before && (reply || call.type->is_query)) return;
+    if (!reply && !is_from_before) check_error(call, reply.error());
     if (!call.type->is_query) return check_command(call, reply);
     if (reply) check_read(call, *reply);
   });
@@ -86,12 +108,18 @@ void Referee::finished(const Call& call, const Result<std::string>& reply) {
 
 // Faults explain only some errors.
 void Referee::check_error(const Call& call, const std::error_code& error) const {
-  constexpr std::array transient{Error::no_leader, Error::overloaded, Error::disk_full,
-                                 Error::outcome_unknown, Error::session_expired};
+  constexpr std::array transient{Error::no_leader,       Error::overloaded,
+                                 Error::disk_full,       Error::outcome_unknown,
+                                 Error::session_expired, Error::not_executed};
+  const Asked& asked = asked_[call.tag - 1];
+  if (error == Error::session_expired && asked.step &&
+      (times_.now().at - asked.began.at) / 8 * 9 < session_life_ &&
+      executions_[*asked.step].step.context.elapsed > Duration(0))
+    throw Mistake(errors_check,
+                  fmt::format("the session of `{}` has expired too early", describe(call)));
+  if (error == Error::other_group && tags_before_restore_ > 0) return;
   if (is_canceled(error) || std::ranges::count(transient, error) > 0) return;
-  if (error == Error::not_upgraded &&
-      call.type->since > version_after(asked_[call.tag - 1].steps_before))
-    return;
+  if (error == Error::not_upgraded && call.type->since > version_after(asked.steps_before)) return;
   const bool is_unknown = error == Error::unknown_request || error == Error::bad_request;
   if (!is_unknown || old_ == nullptr)
     throw Mistake(errors_check,
@@ -177,31 +205,48 @@ bool Referee::executes(const Copy& copy, std::uint64_t tag, const Step& step) {
   });
 }
 
-void Referee::add_execution(std::uint64_t tag, const Step& step) {
-  const auto last_command =
-      std::ranges::find_if(executions_.rbegin(), executions_.rend(),
-                           [](const Execution& each) { return each.tag != 0; });
-  const Context before =
-      last_command == executions_.rend() ? Context() : last_command->step.context;
-  const bool follows = tag == 0 ? step.context.version == version() + 1
-                                : step.context.version == version() &&
-                                      step.context.index == before.index + 1 &&
-                                      step.context.time >= before.time;
+void Referee::check_context(const Step& step) {
+  const Context& context = step.context;
+  const bool is_command = !step.name.empty();
+  if (is_command && given_out_ && context.index <= *given_out_)
+    throw Mistake(order_check,
+                  fmt::format("after a restore, `{}` gets the index {}, which was given out before",
+                              reference_.describe(step), context.index));
+  const bool follows = !is_command ? context.version == version() + 1
+                                   : context.version == version() &&
+                                         (given_out_ || context.index == last_context_.index + 1) &&
+                                         context.time >= last_context_.time &&
+                                         context.elapsed >= last_context_.elapsed;
   if (!follows)
     throw Mistake(order_check,
                   fmt::format("the `Context` of `{}` does not follow that of the previous command",
                               reference_.describe(step)));
-  if (tag != 0) {
-    Asked& asked = asked_.at(tag - 1);
-    if (asked.step || asked.is_refused) {
-      throw Mistake(
-          once_check,
-          fmt::format("`{}` is executed {}", reference_.describe(step),
-                      asked.step ? "a second time"
-                                 : "although its client was told that it never would be"));
-    }
-    asked.step = steps();
+  if (!is_command) return;
+  last_context_ = context;
+  given_out_.reset();
+}
+
+void Referee::check_first_execution(Asked& asked, const Step& step) {
+  if (asked.step || asked.is_refused) {
+    throw Mistake(once_check,
+                  fmt::format("`{}` is executed {}", reference_.describe(step),
+                              asked.step ? "a second time"
+                                         : "although its client was told that it never would be"));
   }
+  asked.step = steps();
+  count(time_check);
+  const std::string complaint = times_.check_elapsed(asked.began, step.context.elapsed);
+  if (!complaint.empty())
+    throw Mistake(time_check, fmt::format("at `{}`, {}", reference_.describe(step), complaint));
+}
+
+void Referee::add_execution(std::uint64_t tag, const Step& step) {
+  check_context(step);
+  if (tag != 0) check_first_execution(asked_.at(tag - 1), step);
+  // In case the user's code crashes, the log has the request before it runs.
+  if (sim_.is_logging())
+    sim_.note(fmt::format("executing: {}{}", reference_.describe(step),
+                          reference_.describe_context(step)));
   const bool has_old = old_ != nullptr && step.context.version <= old_->type.version;
   executions_.push_back({tag, step, reference_.execute(step)});
   const Effect& effect = executions_.back().effects[0];
@@ -252,9 +297,12 @@ bool Referee::check_state(const Copy& copy) {
     if (!expected ||
         hash_of(*copy.machine, subject(copy.is_old).type, last.step.context.version) == expected)
       return;
+    std::vector<Step> all;
+    for (std::size_t at = 0; at < copy.steps; ++at) all.push_back(executions_[at].step);
+    const std::string field = reference_.difference_from(all, *copy.machine, copy.is_old);
     throw deviation(copy,
-                    fmt::format("has another state than it should after `{}`\nits state is: {}",
-                                reference_.describe(last.step),
+                    fmt::format("has another state than it should after `{}`{}\nits state is: {}",
+                                reference_.describe(last.step), field,
                                 reference_.describe_state(*copy.machine, copy.is_old)));
   });
 }
@@ -266,13 +314,15 @@ bool Referee::queries(const Copy& copy, std::size_t request, std::string_view bo
     if (query.since > version_after(copy.steps))
       throw Mistake(order_check, fmt::format("n{} answers `{}` before the group uses version {}",
                                              copy.node + 1, query.name, query.since));
+    if (sim_.is_logging())
+      sim_.note("answering: " + reference_.describe_query(copy.is_old, request, body));
     if (copy.steps == steps()) expected = reference_.query(copy.is_old, request, body);
   });
 }
 
 void Referee::answered(const Copy& copy, std::uint64_t tag, const std::string& reply,
                        const std::optional<std::string>& expected) {
-  asked_.at(tag - 1).answers.emplace_back(copy.steps, reply);
+  if (tag != 0) asked_.at(tag - 1).answers.emplace_back(copy.steps, reply);
   if (!expected || reply == *expected) return;
   judge([&] {
     throw deviation(copy, fmt::format("answers a query with {} instead of {}",

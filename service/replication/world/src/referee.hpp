@@ -2,9 +2,9 @@
 
 // Compares what members execute and what clients are told with the `Reference`.
 //
-// It does not trust the library's sessions or log. Each request of a client carries a tag that is
-// unique in the run, and each member's state machine is wrapped in one that reports its calls
-// (watched.hpp). The first member that executes a step defines the order, and all others must
+// It does not trust the library's sessions or log. Each request of the world's clients carries a
+// tag that is unique in the run, and each member's state machine is wrapped in one that reports its
+// calls (watched.hpp). The first member that executes a step defines the order, and all others must
 // follow.
 
 #include <array>
@@ -18,6 +18,7 @@
 
 #include "piccolo/sim/simulation.hpp"
 #include "reference.hpp"
+#include "time_checks.hpp"
 
 namespace piccolo::replication::detail {
 
@@ -32,11 +33,23 @@ struct Copy {
 
 class Referee {
  public:
-  Referee(sim::Simulation& sim, const Subject& subject, const Subject* old);
+  Referee(sim::Simulation& sim, const Subject& subject, const Subject* old, TimeChecks& times);
 
   // Call it before anything else, within the run. Returns false if the run has failed.
   bool begin();
   const Subject& subject(bool is_old) const noexcept { return is_old ? *old_ : subject_; }
+
+  // ---- operators ----
+
+  // From this step on, the node has a state that differs from that of the others.
+  void plan_divergence(std::size_t node, std::size_t from_step) { divergence_ = {node, from_step}; }
+  bool diverges(const Copy& copy) const noexcept {
+    return divergence_ && divergence_->first == copy.node && copy.steps >= divergence_->second;
+  }
+  // The group is replaced by one that begins after so many steps.
+  void restored(std::size_t steps);
+  // The group keeps a session for this long after it was last used.
+  void expect_sessions_to_last(Duration time) noexcept { session_life_ = time; }
 
   // ---- clients ----
 
@@ -51,7 +64,8 @@ class Referee {
 
   // ---- members; each returns false if the run has failed ----
 
-  // The copy is about to execute its next step. `tag` is 0 for `upgrade`.
+  // The copy is about to execute its next step. `tag` is 0 for `upgrade` and for the commands of
+  // other clients.
   bool executes(const Copy& copy, std::uint64_t tag, const Step& step);
   // It has done so, and `copy.steps` includes that step.
   bool executed(const Copy& copy, const std::string& reply);
@@ -76,6 +90,7 @@ class Referee {
     std::array<Effect, 2> effects;  // on the new and on the old version
   };
   struct Asked {
+    TimeChecks::Moment began;
     std::size_t steps_before = 0;     // that had been executed when the client began
     std::optional<std::size_t> step;  // of a command: where it was executed
     bool is_refused = false;          // the client was told that it was not executed
@@ -85,6 +100,8 @@ class Referee {
 
   template <class Check>
   bool judge(const Check& check);
+  void check_context(const Step& step);
+  void check_first_execution(Asked& asked, const Step& step);
   void add_execution(std::uint64_t tag, const Step& step);
   void check_command(const Call& call, const Result<std::string>& reply);
   void check_read(const Call& call, const std::string& reply);
@@ -97,7 +114,13 @@ class Referee {
   sim::Simulation& sim_;
   const Subject& subject_;
   const Subject* const old_;
+  TimeChecks& times_;
   Reference reference_;
+  std::optional<std::pair<std::size_t, std::size_t>> divergence_;
+  Duration session_life_{0};
+  Context last_context_;                    // of a command
+  std::optional<std::uint64_t> given_out_;  // the highest index, from a restore to the next command
+  std::uint64_t tags_before_restore_ = 0;
   bool has_begun_ = false;
   bool has_failed_ = false;
   std::deque<Execution> executions_;

@@ -67,6 +67,12 @@ bool extends(rpc::detail::CborReader& reply, rpc::detail::CborReader& old) {
   return reply.skip(head->items() - old_head->items());
 }
 
+bool continues(std::string_view reply, std::string_view old_reply) {
+  rpc::detail::CborReader reader(reply);
+  rpc::detail::CborReader old_reader(old_reply);
+  return reply == old_reply || old_reply.empty() || extends(reader, old_reader);
+}
+
 // Names the first of the state's fields in which two encodings differ: ", in the field `leases`".
 std::string differing_field(std::string_view one, std::string_view other,
                             rpc::detail::Shape shape) {
@@ -169,6 +175,8 @@ std::shared_ptr<AnyMachine> Reference::restore(const std::vector<std::string>& s
 
 void Reference::begin() {
   const auto name = [] { return "the constructor"; };
+  version_ = 1;
+  unchecked_left_ = 0;
   first_ = guarded(name, subject_.type.create);
   {
     const ShiftedClock later;
@@ -300,9 +308,7 @@ std::uint64_t Reference::check_old_state(const std::string& when) const {
 
 void Reference::check_old_reply(const Step& step, const std::string& reply,
                                 const std::string& old_reply) const {
-  rpc::detail::CborReader reader(reply);
-  rpc::detail::CborReader old_reader(old_reply);
-  if (reply == old_reply || old_reply.empty() || extends(reader, old_reader)) return;
+  if (continues(reply, old_reply)) return;
   throw Mistake(
       upgrade_check,
       fmt::format("`{}` replies {} in version {} of {}, but {} in version {}\n{}", describe(step),
@@ -322,17 +328,64 @@ void Reference::check_invariant(const std::string& when) const {
                             describe_state(*first_, false)));
 }
 
+std::string Reference::describe_query(bool is_old, std::size_t request,
+                                      std::string_view body) const {
+  const RequestType& type = (is_old ? *old_ : subject_).type.requests[request];
+  return fmt::format("{} {}", type.name, printable(text_of(body, type.shape), shown_characters));
+}
+
+std::optional<std::string> Reference::ask(bool is_old, std::size_t request,
+                                          std::string_view body) const {
+  const auto name = [&] {
+    return fmt::format("the query `{}`", describe_query(is_old, request, body));
+  };
+  const auto call = [&] { return latest(is_old).query(request, body); };
+  const std::optional<std::string> reply = guarded(name, call);
+  const ShiftedClock later;
+  return guarded(name, call) == reply ? reply : std::nullopt;
+}
+
 std::optional<std::string> Reference::query(bool is_old, std::size_t request,
                                             std::string_view body) const {
+  std::optional<std::string> reply = ask(is_old, request, body);
+  if (reply && old_ != nullptr && version_ <= old_->type.version)
+    check_other_version(is_old, request, body, *reply);
+  return reply;
+}
+
+// A query whose `since` was raised may have new replies.
+void Reference::check_other_version(bool is_old, std::size_t request, std::string_view body,
+                                    const std::string& reply) const {
   const RequestType& type = (is_old ? *old_ : subject_).type.requests[request];
-  const auto name = [&] {
-    return fmt::format("the query `{} {}`", type.name,
-                       printable(text_of(body, type.shape), shown_characters));
-  };
-  const auto ask = [&] { return latest(is_old).query(request, body); };
-  const std::optional<std::string> reply = guarded(name, ask);
-  const ShiftedClock later;
-  return guarded(name, ask) == reply ? reply : std::nullopt;
+  const MachineType& other_type = (is_old ? subject_ : *old_).type;
+  const std::optional<std::size_t> same = other_type.find(type.name, true);
+  if (!same || other_type.requests[*same].since != type.since ||
+      !is_understood(other_type.requests[*same].fit(body)))
+    return;
+  const std::optional<std::string> other = ask(!is_old, *same, body);
+  if (!other) return;
+  const std::string& old_reply = is_old ? reply : *other;
+  const std::string& new_reply = is_old ? *other : reply;
+  if (continues(new_reply, old_reply)) return;
+  throw Mistake(
+      upgrade_check,
+      fmt::format("the query `{}` replies {} in version {} of {}, but {} in version {}\n"
+                  "Both versions must give a stored state the same meaning. If this reply is meant "
+                  "to change, give the query `static constexpr int since = {};`",
+                  describe_query(is_old, request, body), describe_reply(type.name, true, old_reply),
+                  old_->type.version, subject_.type.name,
+                  describe_reply(type.name, true, new_reply), subject_.type.version,
+                  subject_.type.version));
+}
+
+std::string Reference::difference_from(const std::vector<Step>& steps, const AnyMachine& machine,
+                                       bool is_old) const {
+  const Subject& version = is_old ? *old_ : subject_;
+  if (version.type.is_sliced(steps.back().context.version)) return {};
+  const std::shared_ptr<AnyMachine> expected = version.type.create();
+  for (const Step& step : steps) run(*expected, version, step);
+  return differing_field(slices_of(machine, false).at(0), slices_of(*expected, false).at(0),
+                         version.shape);
 }
 
 }  // namespace piccolo::replication::detail

@@ -7,8 +7,8 @@
 //   must have equal replies and states.
 // * A snapshot of the state must restore an equal state, and the invariant must hold.
 // * Until the upgrade is complete, a copy of the old version executes each command too. Both
-// versions
-//   must have the same replies, and each must restore the other's snapshot to its own state.
+//   must have the same replies to commands and queries, and each must restore the other's snapshot
+//   to its own state.
 
 #include <array>
 #include <cstddef>
@@ -60,7 +60,7 @@ class Reference {
   // `old` may be null. Both must outlive it.
   Reference(const Subject& subject, const Subject* old) : subject_(subject), old_(old) {}
 
-  // Creates the copies, and checks the empty state.
+  // Creates the copies anew, and checks the empty state.
   void begin();
   // Returns the effects on the new and on the old version.
   std::array<Effect, 2> execute(const Step& step);
@@ -68,11 +68,17 @@ class Reference {
   // deterministic, and this returns nothing if two calls disagree.
   std::optional<std::string> query(bool is_old, std::size_t request, std::string_view body) const;
 
+  // Names the first field in which the machine differs from one that has executed these steps: ",
+  // in the field `leases`".
+  std::string difference_from(const std::vector<Step>& steps, const AnyMachine& machine,
+                              bool is_old) const;
+
   const AnyMachine& latest(bool is_old) const noexcept { return is_old ? *old_copy_ : *first_; }
   // `Transfer {from: 0, to: 1, amount: 5}`, or `upgrade(2)`.
   std::string describe(const Step& step) const;
   // The step's index and time in parentheses, or nothing if its `apply` takes no `Context`.
   std::string describe_context(const Step& step) const;
+  std::string describe_query(bool is_old, std::size_t request, std::string_view body) const;
   std::string describe_reply(std::string_view name, bool is_query, std::string_view reply) const;
   // The state of a machine of this version, shortened.
   std::string describe_state(const AnyMachine& machine, bool is_old) const;
@@ -87,6 +93,9 @@ class Reference {
   std::uint64_t check_old_state(const std::string& when) const;
   void check_old_reply(const Step& step, const std::string& reply,
                        const std::string& old_reply) const;
+  std::optional<std::string> ask(bool is_old, std::size_t request, std::string_view body) const;
+  void check_other_version(bool is_old, std::size_t request, std::string_view body,
+                           const std::string& reply) const;
   void check_invariant(const std::string& when) const;
 
   const Subject& subject_;

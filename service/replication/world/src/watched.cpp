@@ -7,10 +7,14 @@
 namespace piccolo::replication::detail {
 namespace {
 
-// Removes the tag from the front of the bytes.
+// No encoding of RPC begins with this byte.
+constexpr std::string_view tag_start = "\xff#";
+
+// Removes the tag from the front of the bytes. Returns 0 if there is none.
 std::uint64_t take_tag(std::string_view& bytes) noexcept {
   std::uint64_t tag = 0;
-  std::from_chars(bytes.data(), bytes.data() + bytes.size(), tag);
+  if (!bytes.starts_with(tag_start)) return tag;
+  std::from_chars(bytes.data() + tag_start.size(), bytes.data() + bytes.size(), tag);
   bytes.remove_prefix(bytes.find(':') + 1);
   return tag;
 }
@@ -32,6 +36,7 @@ class Watched final : public AnyMachine {
     if (!check() || !referee_.executes(copy_, tag, step)) return "";
     std::string reply = machine_->apply(request, body, context).value();
     ++copy_.steps;
+    has_diverged_ = has_diverged_ || referee_.diverges(copy_);
     referee_.executed(copy_, reply);
     return reply;
   }
@@ -52,7 +57,8 @@ class Watched final : public AnyMachine {
 
   Slices snapshot(bool is_sliced) const override {
     Slices rest = check() ? machine_->snapshot(is_sliced) : [] { return std::string(); };
-    std::string first = with_tag(copy_.steps, is_sliced ? "" : rest());
+    std::string first =
+        with_tag(2 * copy_.steps + (has_diverged_ ? 1 : 0), is_sliced ? "" : rest());
     return [first = std::move(first), rest = std::move(rest)]() mutable {
       return first.empty() ? rest() : std::exchange(first, {});
     };
@@ -60,7 +66,9 @@ class Watched final : public AnyMachine {
   bool restore(std::string_view slice, bool is_sliced) override {
     is_unchecked_ = true;
     if (!std::exchange(copy_.is_restored, true)) {
-      copy_.steps = take_tag(slice);
+      const std::uint64_t tag = take_tag(slice);
+      copy_.steps = tag / 2;
+      has_diverged_ = tag % 2 == 1;
       if (is_sliced) return true;
     }
     return !referee_.begin() || machine_->restore(slice, is_sliced);
@@ -72,19 +80,21 @@ class Watched final : public AnyMachine {
            (!std::exchange(is_unchecked_, false) || referee_.check_state(copy_));
   }
   std::size_t steps() const noexcept { return copy_.steps; }
+  bool has_diverged() const noexcept { return has_diverged_; }
 
  private:
   Referee& referee_;
   const MachineType& type_;
   std::shared_ptr<AnyMachine> machine_;
   Copy copy_;
+  bool has_diverged_ = false;
   mutable bool is_unchecked_ = false;
 };
 
 }  // namespace
 
 std::string with_tag(std::uint64_t tag, std::string_view body) {
-  return std::to_string(tag).append(":").append(body);
+  return std::string(tag_start).append(std::to_string(tag)).append(":").append(body);
 }
 
 MachineType watched_type(Referee& referee, bool is_old, std::size_t node) {
@@ -105,6 +115,10 @@ std::size_t check_watched(const AnyMachine& machine) {
   const auto& watched = static_cast<const Watched&>(machine);
   watched.check();
   return watched.steps();
+}
+
+bool has_diverged(const AnyMachine& machine) {
+  return static_cast<const Watched&>(machine).has_diverged();
 }
 
 }  // namespace piccolo::replication::detail

@@ -1,7 +1,9 @@
 #pragma once
 
 // Wraps the user's state machine in a member, and reports its calls to the `Referee`. Each request
-// begins with its tag, and each snapshot with the number of steps that it contains.
+// of the world's own clients begins with its tag. Each snapshot begins with the number of steps
+// that it contains, and with whether it has diverged. So the library sees a divergence, but the
+// user's state machine stays correct.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,5 +21,6 @@ MachineType watched_type(Referee& referee, bool is_old, std::size_t node);
 
 // For a machine of such a type: checks a state that was restored, and returns its number of steps.
 std::size_t check_watched(const AnyMachine& machine);
+bool has_diverged(const AnyMachine& machine);
 
 }  // namespace piccolo::replication::detail

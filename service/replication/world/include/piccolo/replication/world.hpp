@@ -13,11 +13,12 @@
 // The world has members, clients and an administrator under all faults. Besides the checks of
 // consensus, it finds an `apply` that is not deterministic, a member of the struct that snapshots
 // leave out, a broken invariant, and a new version that cannot take over from the old one.
-// docs/reference/replication.md lists the checks.
+// docs/reference/replication-testing.md lists the checks.
 //
 // This is a main header, so it may gain names in later releases.
 
 #include <utility>
+#include <vector>
 
 #include "piccolo/replication.hpp"
 #include "piccolo/replication/detail/subject.hpp"
@@ -53,5 +54,17 @@ sim::WorldDescription upgrade_world(OldWorkload old_workload, Workload workload,
       detail::subject_of<New>(std::move(workload), std::move(invariant)),
       detail::subject_of<Old>(std::move(old_workload), [](const Old&) { return true; }));
 }
+
+// These two are for clients of your own, which you add after the world's `build` has run:
+//
+//   world.build = [group = world.build](sim::Simulation& sim) {
+//     group(sim);
+//     sim.add_client("mine", [members = replication::members_of(sim)](Env& env) { ... });
+//   };
+//
+// The first returns the hosts of the members with their client ports. The second has a certificate
+// if the run uses TLS.
+std::vector<HostPort> members_of(sim::Simulation& sim);
+ClientOptions client_options_of(sim::Simulation& sim);
 
 }  // namespace piccolo::replication

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -69,6 +70,9 @@ class ConsensusChecks : public Observer {
   std::uint64_t restored() const noexcept { return restored_; }
   std::uint64_t audits() const noexcept { return audits_.count(); }
 
+  // A world that makes members diverge sets this. It then replaces the invariant `digests`.
+  std::function<void(std::size_t node)> on_outvoted;
+
  private:
   class Replica final : public store::StoreObserver {
    public:
@@ -78,6 +82,9 @@ class ConsensusChecks : public Observer {
     void applied(const store::Applied& entry) override;
     void restored(raft::Position last_included, std::uint64_t data) override;
     void data_differs(raft::ServerId member, raft::Position at) override;
+    void outvoted() override {
+      if (all_.on_outvoted) all_.on_outvoted(node_);
+    }
     void ran_scripts(std::string_view requests, raft::Position at, bool has_entry) override {
       if (all_.ledger_.on_scripts) all_.ledger_.on_scripts(requests, at, has_entry);
     }

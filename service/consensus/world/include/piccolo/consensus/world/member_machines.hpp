@@ -52,6 +52,8 @@ class MemberMachines : public Observer {
   // Adds the next node, on a host that exists already.
   void add_member(std::string address);
   void moved(std::size_t node, std::string address);
+  // Kills the node at once, and starts it again with an empty directory. Call it in an action.
+  void wipe(std::size_t node);
   // Called when the node's process has started.
   virtual void prepare(std::size_t /*node*/) {}
   // Runs the node. If a fault makes it fail, it is called again.
