@@ -198,22 +198,7 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   Introduction eighth(hello, {1, 8});
   eighth.clock = Duration(4);
   CHECK(encoded(eighth).substr(sixth.size()) == "\x04\0\0\0\0\0\0\0"s);
-  hello.format = hello.health.used_format = 2;
-  hello.health.is_copy = true;
-  hello.health.founding_hosts = 3;
-  hello.hosts = 11;
-  hello.first_host = 12;
-  hello.data_version = 3;
-  hello.held_version = 2;
-  Introduction newest(hello);
-  newest.wall_clock = Duration(5);
-  const std::string bytes = encoded(newest);
-  CHECK(decode<Introduction>(bytes)->wall_clock == Duration(5));
-  // A member of version 8 reads the held version, and no digest.
-  std::string as_eighth = bytes;
-  as_eighth[10] = 8;
-  CHECK(decode<Introduction>(as_eighth)->hello.data_version == 2);
-  CHECK(decode<Introduction>(as_eighth)->hello.health.applied.index == 0);
+  const std::string bytes = encoded(Introduction(hello));
   CHECK(decode<Introduction>(bytes)->hello == hello);
   // A later version adds something.
   CHECK(decode<Introduction>(bytes + "more")->hello == hello);
@@ -230,6 +215,28 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   hello.client_address.clear();
   hello.server = 0;
   CHECK_FALSE(decode<Introduction>(encoded(Introduction(hello))));
+}
+
+TEST_CASE("a member that holds the versions looks old to members before protocol 9") {
+  Hello hello;
+  hello.server = 1;
+  hello.format = hello.health.used_format = 2;
+  hello.health.is_copy = true;
+  hello.health.founding_hosts = 3;
+  hello.health.applied = {7, 1};
+  hello.health.digest = 8;
+  hello.hosts = 11;
+  hello.first_host = 12;
+  hello.data_version = 3;
+  hello.held_version = 2;
+  Introduction newest(hello);
+  newest.wall_clock = Duration(5);
+  std::string bytes = encoded(newest);
+  CHECK(decode<Introduction>(bytes)->hello == hello);
+  CHECK(decode<Introduction>(bytes)->wall_clock == Duration(5));
+  bytes[10] = 8;  // the newest version, so the decoder stops where that of version 8 does
+  CHECK(decode<Introduction>(bytes)->hello.data_version == 2);
+  CHECK(decode<Introduction>(bytes)->hello.health.applied.index == 0);
 }
 
 TEST_CASE("codec: any bytes are refused, or have one meaning") {

@@ -113,7 +113,8 @@ void DigestCheck::compare(raft::ServerId server, Other& other, const Digest& the
   }
 }
 
-// What another member says can be old. So this one must itself have seen each difference.
+// What another member says can be old. So this one must itself have seen each difference. A
+// single voter is a majority, but only one opinion against another.
 bool DigestCheck::has_majority_against() const {
   const raft::Configuration& members = raft_.configuration();
   const auto votes_against = [this, &members](raft::ServerId server) {
@@ -124,7 +125,7 @@ bool DigestCheck::has_majority_against() const {
   return std::ranges::any_of(others_, [&](const auto& other) {
     if (!votes_against(other.first)) return false;
     const auto agreeing = std::ranges::count_if(other.second.same_data, votes_against);
-    return static_cast<std::size_t>(agreeing) + 1 >= members.majority();
+    return static_cast<std::size_t>(agreeing) + 1 >= std::max<std::size_t>(members.majority(), 2);
   });
 }
 

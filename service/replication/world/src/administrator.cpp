@@ -125,7 +125,7 @@ std::vector<Chore> draw_chores(const Stage& stage, Draws& draws) {
   if (draws.chance(1, 2)) chores.insert(chores.end(), {restart, restart});
   if (draws.chance(1, 2)) chores.insert(chores.end(), {lead, lead, lead});
   // A member that was out of the group can rightly be outvoted by copies of a divergent one.
-  if (draws.chance(1, 2) && !stage.has_divergence)
+  if (draws.chance(1, 2) && stage.sim.parameters().count("divergence") == 0)
     chores.insert(chores.end(), {remove, remove, add, add, add, add});
   if (draws.chance(1, 3) && stage.group.has_fixed_addresses()) chores.push_back(wipe);
   if (draws.chance(1, 3) && sim::enabled_faults(stage.sim.scenario()).has(FaultKind::clock_step))
