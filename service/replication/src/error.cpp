@@ -55,6 +55,8 @@ class ReplicationCategory final : public std::error_category {
                "client";
       case Error::not_permitted:
         return "only the leader's `administrators` may do this; use one of their certificates";
+      case Error::no_change:
+        return "the state could not answer the watch before its timeout";
       case Error::other_group:
         return "a member belongs to another group than the one that this client has used; check "
                "the members with `status`";
@@ -78,7 +80,7 @@ bool may_have_been_executed(const std::error_code& code) noexcept {
   if (code.category() != replication_category()) return true;
   const auto error = static_cast<Error>(code.value());
   const bool is_refused_change = error >= Error::not_a_member && error <= Error::no_majority;
-  const bool is_refused = error >= Error::not_executed && error <= Error::other_group;
+  const bool is_refused = error >= Error::not_executed && error <= Error::no_change;
   return error >= Error::outcome_unknown && !is_refused_change && !is_refused;
 }
 

@@ -19,7 +19,8 @@ namespace piccolo::replication::detail {
 
 inline constexpr std::size_t reply_bytes_max = std::size_t{64} << 20U;
 
-// Version 2 has appended `Sender`, `Answer::group`, `Answer::warning` and more of `Status`.
+// Version 2 has appended `Sender`, `Answer::group`, `Answer::warning` and more of `Status`, and
+// has added `Poll`.
 inline constexpr std::uint32_t client_protocol = 2;
 
 // The last field of each request for the leader. These defaults stand for a client of version 1.
@@ -73,6 +74,22 @@ struct Read {
   Sender sender = {};
   static constexpr std::array field_names{"application", "since", "query", "body", "sender"};
   auto fields() { return std::tie(application, since, query, body, sender); }
+};
+
+// A `Read` of a watch. If the state cannot answer it within `wait`, the answer is `no_change`, and
+// the client asks again. So it notices a leader that has gone silent.
+struct Poll {
+  static constexpr std::string_view name = "replication.Poll";
+  using Reply = Answer;
+  std::string application;
+  std::uint32_t since = 1;
+  std::string query;
+  std::string body;
+  Duration wait{0};
+  Sender sender = {};
+  static constexpr std::array field_names{"application", "since", "query",
+                                          "body",        "wait",  "sender"};
+  auto fields() { return std::tie(application, since, query, body, wait, sender); }
 };
 
 // The client repeats it while the answer is `unsure`, which means that the change is under way.

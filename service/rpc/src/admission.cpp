@@ -122,6 +122,7 @@ void Admission::Ticket::abandon() noexcept {
 // Under overload each request joins the queue, so that the newest of all connections goes first. So
 // does one whose handler is slow, because a backlog in the sockets would hide the overload.
 bool Admission::Ticket::try_start() {
+  if (method_.is_long_poll) return true;
   Admission& all = admission_;
   if (all.queue_.empty() && all.starting_ == nullptr && !all.order_.is_overloaded() &&
       !method_.is_slow && all.may_start(*this)) {

@@ -22,6 +22,8 @@ class ClientBase::Impl {
   Task<void> run();
   Task<Result<std::string>> read(std::string name, std::uint32_t since, std::string body,
                                  Duration timeout);
+  Task<Result<std::string>> watch(std::string name, std::uint32_t since, std::string body,
+                                  Duration timeout);
   Task<Result<void>> administer(Administer::Action action, std::string address, Duration timeout);
   Task<Result<Status>> status_of_leader(Duration timeout);
   Task<Result<void>> backup(std::function<void(std::string_view)> write, Duration timeout);
@@ -56,6 +58,15 @@ Task<Result<std::string>> ClientBase::Impl::read(std::string name, std::uint32_t
                                                  std::string body, Duration timeout) {
   detail::Read request{application_, since, std::move(name), std::move(body)};
   detail::Attempts attempts;  // a query has no effect
+  const TimePoint end = saturating_add(env_.clock.now(), timeout);
+  co_return co_await router.ask_leader(request, end, attempts);
+}
+
+// A restored group may never reach the revision that a watch waits for, so its caller must know.
+Task<Result<std::string>> ClientBase::Impl::watch(std::string name, std::uint32_t since,
+                                                  std::string body, Duration timeout) {
+  detail::Poll request{application_, since, std::move(name), std::move(body)};
+  detail::Attempts attempts{.era = router.era()};
   const TimePoint end = saturating_add(env_.clock.now(), timeout);
   co_return co_await router.ask_leader(request, end, attempts);
 }
@@ -176,6 +187,11 @@ Task<Result<std::string>> ClientBase::propose_encoded(std::string name, std::uin
 Task<Result<std::string>> ClientBase::read_encoded(std::string name, std::uint32_t since,
                                                    std::string body, Duration timeout) {
   return impl_->read(std::move(name), since, std::move(body), timeout);
+}
+
+Task<Result<std::string>> ClientBase::watch_encoded(std::string name, std::uint32_t since,
+                                                    std::string body, Duration timeout) {
+  return impl_->watch(std::move(name), since, std::move(body), timeout);
 }
 
 }  // namespace piccolo::replication

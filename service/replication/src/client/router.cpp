@@ -4,7 +4,6 @@
 #include <stdexcept>
 
 #include "piccolo/config/printable.hpp"
-#include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/rpc/streams.hpp"
 
@@ -113,7 +112,7 @@ void Router::reconnect_if_useless(Known& member, const Answer& answer, bool is_r
 
 // Returns whether the answer names a leader that can be asked at once.
 bool Router::learn(const Answer& answer, std::size_t asked) {
-  if (answer.kind == Answer::Kind::done) {
+  if (answer.kind == Answer::Kind::done || answer.error == Error::no_change) {
     leader_ = asked;
     if (group_ == 0) group_ = answer.group;
   } else if (answer.error == Error::other_group && answer.group != group_ && tasks_ != nullptr &&
@@ -157,45 +156,66 @@ Task<void> Router::review_group(std::uint64_t other) {
   }
 }
 
+// The leader's answer must arrive before the timeout at least once. Otherwise the caller could not
+// tell a state without a change from a group without a leader.
+Duration Router::wait_of_poll(const Pace& pace, Duration left) const noexcept {
+  const Duration longest = 4 * std::min<Duration>(attempt_timeout_, std::chrono::minutes(15));
+  const Duration margin = pace.reason == Error::no_change ? Duration(0) : left / 4;
+  return std::min(longest, left - margin);
+}
+
 template <class Request>
 Task<Result<std::string>> Router::ask_leader(Request& request, TimePoint end, Attempts& attempts) {
   using namespace std::chrono_literals;
-  const std::uint64_t number = ++asked_;
-  std::optional<piccolo::detail::RetryDelays> pauses;
-  Duration attempt = attempt_timeout_;
-  Error reason = Error::no_leader;
-  bool was_redirected = false;
+  constexpr bool is_poll = std::same_as<Request, Poll>;
+  Pace pace{++asked_, attempt_timeout_};
   for (Duration left; (left = end - env_.clock.now()) > Duration(0);) {
     if (attempts.era && *attempts.era != era_) co_return fail(Error::other_group);
     if (const std::optional<std::size_t> asked = choose()) {
       request.sender = {client_protocol, group_};
+      Duration wait{0};
+      if constexpr (is_poll) request.wait = wait = wait_of_poll(pace, left);
+      const Duration timeout = wait + std::min(pace.attempt, left - wait);
       std::optional<Counted> call(std::in_place, members_[*asked].calls);
-      Result<Answer> reply = co_await members_[*asked].peer.call(request, std::min(attempt, left));
+      Result<Answer> reply = co_await members_[*asked].peer.call(request, timeout);
       call.reset();
       const bool has_timed_out = !reply && reply.error() == std::errc::timed_out;
+      if (has_timed_out && timeout == left && pace.reason == Error::no_change) break;
+      if (pace.reason == Error::no_change) pace.reason = Error::no_leader;
+      // A member of 0.6.0 does not know polls, but it need not be the leader.
+      if (is_poll && !reply && reply.error() == rpc::Error::unknown_request) {
+        pace.reason = Error::not_upgraded;
+        reply = Answer(Answer::Kind::try_again, Error::no_leader);
+      }
       Answer answer = reply ? *std::move(reply) : answer_for(reply.error());
       attempts.is_unsure = attempts.is_unsure || answer.kind >= Answer::Kind::unsure;
       const bool is_redirected = learn(answer, *asked);
       if (answer.kind == Answer::Kind::done) co_return std::move(answer.reply);
       if (answer.kind == Answer::Kind::refused) co_return fail(answer.error);
-      if (has_timed_out) attempt = std::min(attempt, left / 2) * 2;
-      if (answer.error != Error::no_leader) reason = answer.error;
+      if (has_timed_out) pace.attempt = std::min(pace.attempt, left / 2) * 2;
+      if (answer.error != Error::no_leader) pace.reason = answer.error;
       if (answer.error == Error::outcome_unknown) attempts.is_under_way = true;
+      if (answer.error == Error::no_change) {
+        pace = {pace.number, attempt_timeout_, Error::no_change};
+        continue;
+      }
       // Two members can name each other for a while, so only the first redirection has no pause.
-      if (is_redirected && !std::exchange(was_redirected, true)) continue;
+      if (is_redirected && !std::exchange(pace.was_redirected, true)) continue;
     }
-    if (!pauses) pauses.emplace(2ms, 200ms, 50, env_.random.stream("replication.retry", number));
+    if (!pace.pauses)
+      pace.pauses.emplace(2ms, 200ms, 50, env_.random.stream("replication.retry", pace.number));
     const Result<void> slept =
-        co_await env_.clock.sleep_for(std::min(pauses->next(), end - env_.clock.now()));
+        co_await env_.clock.sleep_for(std::min(pace.pauses->next(), end - env_.clock.now()));
     if (!slept) co_return failure(slept.error());
   }
   if (tasks_ == nullptr)
     env_.log.error("A replication::Client only works while its `run` is running");
-  co_return fail(reason);
+  co_return fail(pace.reason);
 }
 
 template Task<Result<std::string>> Router::ask_leader(Propose&, TimePoint, Attempts&);
 template Task<Result<std::string>> Router::ask_leader(Read&, TimePoint, Attempts&);
+template Task<Result<std::string>> Router::ask_leader(Poll&, TimePoint, Attempts&);
 template Task<Result<std::string>> Router::ask_leader(Administer&, TimePoint, Attempts&);
 
 Task<Result<Status>> Router::status(HostPort member, Duration timeout) {

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/replication/client.hpp"
 #include "piccolo/rpc/peer.hpp"
@@ -62,6 +63,16 @@ class Router {
     Changes reconnect;
   };
 
+  // How the attempts of one request are paced.
+  struct Pace {
+    std::uint64_t number = 0;
+    Duration attempt{};
+    Error reason = Error::no_leader;  // for a timeout
+    bool was_redirected = false;
+    std::optional<piccolo::detail::RetryDelays> pauses = std::nullopt;
+  };
+
+  Duration wait_of_poll(const Pace& pace, Duration left) const noexcept;
   Task<void> keep_connected(Known& member);
   std::size_t find_or_add(const HostPort& address);
   std::optional<std::size_t> choose();

@@ -95,6 +95,8 @@ constexpr std::array option_rows{
               "Elect a new leader after this much silence"},
     OptionRow{"clients-max", "COUNT", for_serve, false, "",
               "Refuse further clients (default: 50000, or what `ulimit -Hn` allows)"},
+    OptionRow{"watches-max", "COUNT", for_serve, false, "50000",
+              "Let at most this many watches wait"},
     OptionRow{"log-bytes", "SIZE", for_serve, false, "16MiB",
               "Take a snapshot when the log has grown by this much"},
     OptionRow{"request-bytes-max", "SIZE", for_serve, false, "1MiB",

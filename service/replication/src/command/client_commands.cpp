@@ -83,9 +83,11 @@ Task<void> ClientCommand::call(ClientBase& client) const {
                                  printable(words.front()), list_requests(type_)));
   const auto body = request->from_words(std::span(words).subspan(1));
   if (!body) throw UsageError(fmt::format("`{}` {}", request->name, one_line(body.error())));
+  const auto send = request->is_watch   ? &ClientBase::watch_encoded
+                    : request->is_query ? &ClientBase::read_encoded
+                                        : &ClientBase::propose_encoded;
   Task<Result<std::string>> exchange =
-      request->is_query ? client.read_encoded(words.front(), request->since, *body, timeout_)
-                        : client.propose_encoded(words.front(), request->since, *body, timeout_);
+      (client.*send)(words.front(), request->since, *body, timeout_);
   const Result<std::string> reply = co_await std::move(exchange);
   if (!reply) throw_failure(request->name, reply.error(), !request->is_query);
   // The command has been executed, so a failed write must not throw. `run_any_main` reports it.

@@ -120,6 +120,12 @@ void GroupStatus::add_problems_of_leader(const Status& leader,
   }
 }
 
+// It is no failure, because a rolling upgrade waits for `status` to succeed.
+bool GroupStatus::are_timers_stopped() const {
+  return std::ranges::any_of(
+      rows_, [](const Row& row) { return row.status && row.status->are_timers_stopped; });
+}
+
 bool GroupStatus::is_healthy() const {
   const auto is_ready = [](const Row& row) {
     return row.status && state_of(*row.status) == "ready";
@@ -146,6 +152,7 @@ std::string GroupStatus::text() const {
   } else if (known != nullptr) {
     text += "format 1, not upgraded because the leader was built with an earlier Piccolo\n";
   }
+  if (are_timers_stopped()) text += "no timer runs until the group uses format 2\n";
   for (const std::string& problem : problems()) text += one_line(problem) + "\n";
   return text;
 }
@@ -175,9 +182,10 @@ std::string GroupStatus::json() const {
   const Status& known = leader() != nullptr ? *leader() : none;
   return fmt::format(
       "{{\n  \"healthy\": {},\n  \"leader\": {},\n  \"group\": {},\n  \"held_back\": {},\n"
-      "  \"members\": [{}\n  ],\n  \"problems\": [{}]\n}}\n",
+      "  \"timers_stopped\": {},\n  \"members\": [{}\n  ],\n  \"problems\": [{}]\n}}\n",
       is_healthy(), json_or_null(known.address), json_or_null(id_of(known)),
-      json_or_null(known.held_back), fmt::join(members, ","), fmt::join(lines, ", "));
+      json_or_null(known.held_back), are_timers_stopped(), fmt::join(members, ","),
+      fmt::join(lines, ", "));
 }
 
 }  // namespace piccolo::replication::detail

@@ -36,6 +36,7 @@ class GroupStatus {
   };
 
   const Status* leader() const;
+  bool are_timers_stopped() const;
   // What is wrong beyond the rows, one line each.
   std::vector<std::string> problems() const;
   void add_problems_of_leader(const Status& leader, std::vector<std::string>& problems) const;

@@ -39,6 +39,7 @@ MemberOptions member_options(const Arguments& arguments) {
   options.compare_interval = arguments.duration("compare-interval");
   if (arguments.has("clients-max")) options.clients_max = arguments.count("clients-max");
   if (arguments.has("administrators")) options.administrators = arguments.names("administrators");
+  options.watches_max = arguments.count("watches-max");
   options.hold_versions = arguments.has("hold-versions");
   return options;
 }

@@ -4,16 +4,17 @@
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/rpc/detail/long_polls.hpp"
 #include "piccolo/rpc/detail/spare_connections.hpp"
 
 namespace piccolo::replication::detail {
 namespace {
 
-rpc::Options server_options(const MemberOptions& options) {
+rpc::Options server_options(const MemberOptions& options, bool has_watches) {
   constexpr std::size_t envelope_bytes = 1024;
   rpc::Options limits;
   limits.message_bytes_max = options.request_bytes_max + envelope_bytes;
-  limits.requests_per_connection_max = 1024;
+  limits.requests_per_connection_max = 1024 + (has_watches ? options.watches_max : 0);
   limits.connections_max = options.clients_max + extra_connections(options.clients_max);
   return limits;
 }
@@ -36,7 +37,9 @@ ClientPort::ClientPort(Env& env, const MemberOptions& options, rpc::Wrap wrap, R
     : env_(env),
       options_(options),
       replica_(replica),
-      server_(env, std::move(wrap), server_options(options)) {
+      server_(env, std::move(wrap),
+              server_options(
+                  options, std::ranges::any_of(replica.type().requests, &RequestType::is_watch))) {
   using rpc::Caller;
   rpc::detail::keep_spare_connections(server_, options.clients_max,
                                       extra_connections(options.clients_max) / 2);
@@ -48,6 +51,11 @@ ClientPort::ClientPort(Env& env, const MemberOptions& options, rpc::Wrap wrap, R
     std::optional<Answer> refusal = refusal_for_crowd(caller, request.sender);
     return refusal ? at_once(*std::move(refusal)) : replica_.read(request);
   });
+  server_.on<Poll>([this](const Poll& request, const Caller& caller) {
+    std::optional<Answer> refusal = refusal_for_crowd(caller, request.sender);
+    return refusal ? at_once(*std::move(refusal)) : replica_.poll(request);
+  });
+  rpc::detail::treat_as_long_poll(server_, Poll::name);
   server_.on<Administer>([this](const Administer& request, const Caller& caller) {
     std::optional<Answer> refusal;
     if (request.action != Administer::Action::find_leader)

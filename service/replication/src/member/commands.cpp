@@ -125,7 +125,14 @@ void Replica::ask_for_entry() {
 
 void Replica::step_ended(bool is_periodic) {
   ask_for_entry();
+  plan_tick();
   if (!is_periodic) return;
+  if (driver_.digests().is_outvoted()) redirect_watches();
+  if (driver_.raft().leader() != 0 && are_timers_stopped()) {
+    const std::string why = held_back();
+    env_.log.log(stopped_timers_.count(env_.clock.now()),
+                 "No timer runs until the group uses format 2, and {}", why);
+  }
   env_.probes.publish("role", driver_.role(), "term", driver_.raft().term());
   driver_.steady_time().check_drift(driver_.format_to_write() > first_format);
   if (machine() != nullptr && !is_busy_) time_.review(state_->context().time);
@@ -142,6 +149,8 @@ std::uint64_t Replica::sessions_to_keep(std::size_t commands) const {
 
 std::shared_ptr<const std::string> Replica::next_entry() {
   is_entry_wanted_ = false;
+  if (collected_.empty() && next_tick() <= env_.clock.now())
+    collected_.push_back(std::make_shared<Batch>());
   if (collected_.empty() || driver_.progress().is_loading) return nullptr;
   const std::optional<WallTime> time = time_.now();
   if (!time) return nullptr;  // no majority is connected, and a later step asks again
@@ -159,6 +168,8 @@ std::shared_ptr<const std::string> Replica::next_entry() {
   entry.leader_version = type_->version;
   entry.time = *time;
   entry.elapsed = proposed_time_ = driver_.steady_time().uncounted(env_.clock.now());
+  entry.runs_timers = entry.format > first_format && type_->has_timers(entry.version);
+  no_tick_before_ = saturating_add(env_.clock.now(), options_.heartbeat / 5);
   entry.session_timeout = options_.session_timeout;
   entry.sessions_max = sessions_to_keep(batch->commands.size());
   entry.compares = !is_busy_ && is_comparison_due();
@@ -186,6 +197,8 @@ void Replica::proposed(raft::Index index) {
 }
 
 void Replica::not_leading() {
+  redirect_watches();
+  if (type_->leader_task && own_first_ != 0) state_changed_.notify();
   if (collected_.empty() && proposed_.empty()) return;
   Answer answer = redirect();
   for (const auto& batch : std::exchange(collected_, {})) finish(*batch, answer);

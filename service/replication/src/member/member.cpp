@@ -57,6 +57,7 @@ void check_options(const MemberOptions& options) {
           "`session_timeout`, `sessions_max` and `compare_interval` must be positive");
   require(options.clients_max >= 1 && options.clients_max <= 10'000'000,
           "`clients_max` must be from 1 to 10 million");
+  require(options.watches_max <= 1'000'000, "`watches_max` must be at most a million");
   require(options.administrators.empty() || options.read_identity != nullptr,
           "`administrators` names certificates, so it needs TLS");
 }
@@ -234,6 +235,7 @@ void AnyMember::Impl::write_metrics(MetricsWriter& metrics) const {
                  now.snapshot_bytes);
   metrics.number("replication_clients", "Clients that are connected.", now.clients);
   metrics.number("replication_clients_max", "The limit on clients.", options_.clients_max);
+  metrics.number("replication_watches", "Watches that are waiting.", now.watches);
   write_group_metrics(metrics, now);
   if (replica_ == nullptr) return;
   metrics.histogram("replication_sync_seconds", "The time to sync the log.",

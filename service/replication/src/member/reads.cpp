@@ -50,14 +50,17 @@ Task<Result<Answer>> Replica::read(const Read& request) {
   if (is_busy_ || machine() == nullptr) co_return redirect();
   if (request.since > versions_.data)
     co_return Answer(Answer::Kind::try_again, Error::not_upgraded);
-  const std::size_t query = type_->find(request.query, true).value();
+  co_return answer_query(type_->find(request.query, true).value(), request.body);
+}
+
+Answer Replica::answer_query(std::size_t query, std::string_view body) {
   std::string reply;
   {
     const ObservedCall call(&calls_, "query", type_->requests[query].name);
-    reply = machine()->query(query, request.body).value();
+    reply = machine()->query(query, body, state_->context()).value();
   }
   calls_.end_turn();
-  co_return answer_with(std::move(reply));
+  return answer_with(std::move(reply));
 }
 
 }  // namespace piccolo::replication::detail

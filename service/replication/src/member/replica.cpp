@@ -112,6 +112,11 @@ Task<consensus::ForwardResult> Replica::execute_forwarded(consensus::ForwardedRe
   co_return consensus::ForwardResult(consensus::ForwardResult::Outcome::not_executed);
 }
 
+void Replica::elected() {
+  const bool is_first = std::exchange(own_first_, driver_.raft().log().last_index()) == 0;
+  if (is_first && type_->leader_task) driver_.spawn(run_leader_tasks());
+}
+
 // ---- entries ----
 
 consensus::Versions Replica::versions_of(std::string_view entry) const {

@@ -1,7 +1,7 @@
 #pragma once
 
 // The state machine of a `consensus::Driver`, for the library. It batches the commands of clients,
-// applies committed entries to a `State`, and answers reads.
+// applies committed entries to a `State`, answers reads and watches, and runs the leader task.
 //
 // Work that reads the whole state runs on a worker, so that heartbeats go on. Meanwhile the replica
 // is busy: it applies no entry and executes no query.
@@ -20,6 +20,7 @@
 
 #include "member/group_time.hpp"
 #include "member/user_calls.hpp"
+#include "member/watches.hpp"
 #include "piccolo/consensus/detail/driver.hpp"
 #include "piccolo/core/changes.hpp"
 #include "piccolo/replication/member.hpp"
@@ -40,12 +41,14 @@ class Replica final : private consensus::Machine {
   ~Replica() = default;
 
   consensus::Driver& driver() noexcept { return driver_; }
+  const MachineType& type() const noexcept { return *type_; }
   // Null unless the state is complete.
   const AnyMachine* machine() const noexcept;
 
   // The handlers of the client port. They need an open driver. `propose` takes the command.
   Task<Result<Answer>> propose(Propose& request);              // commands.cpp
   Task<Result<Answer>> read(const Read& request);              // reads.cpp
+  Task<Result<Answer>> poll(const Poll& request);              // polls.cpp
   Task<Result<Answer>> administer(const Administer& request);  // administration.cpp
   Task<Result<void>> backup(const Backup& request, rpc::ServerStream<Backup>& stream);
   Status status() const;  // status.cpp
@@ -73,7 +76,7 @@ class Replica final : private consensus::Machine {
   void opened() override {}
   void stopped() override;
   Task<consensus::ForwardResult> execute_forwarded(consensus::ForwardedRequest request) override;
-  void elected() override {}
+  void elected() override;
   Result<void> apply_committed() override;
   void apply_next();
   consensus::Versions versions() const override { return versions_; }
@@ -128,6 +131,22 @@ class Replica final : private consensus::Machine {
   // Waits until the state has every command that was committed before the call, and may be read.
   // Returns false if this member does not lead, or is canceled.
   Task<bool> catch_up();
+  Answer answer_query(std::size_t query, std::string_view body);
+
+  // polls.cpp
+  Task<void> serve_watches();
+  std::optional<Answer> answer_if_possible(const Watches::Shared& watch);
+  void redirect_watches();
+
+  // ticks.cpp
+  bool are_timers_stopped() const;
+  TimePoint next_tick() const;
+  void plan_tick();
+
+  // leader_task.cpp
+  class Tenure;
+  bool may_run_leader_task() const;
+  Task<void> run_leader_tasks();
 
   // administration.cpp
   Answer change_members(Administer::Action action, const HostPort& address);
@@ -168,6 +187,13 @@ class Replica final : private consensus::Machine {
 
   std::shared_ptr<Round> arrived_;
   std::shared_ptr<Round> confirming_;
+
+  Watches watches_;
+  bool is_serving_watches_ = false;
+  RareLine too_many_watches_{LogLevel::warn};
+  TimePoint no_tick_before_;
+  RareLine stopped_timers_{LogLevel::warn};
+  raft::Index own_first_ = 0;  // the first entry of the last term that it has led
 };
 
 }  // namespace piccolo::replication::detail

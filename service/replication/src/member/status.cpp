@@ -70,6 +70,8 @@ Status Replica::status() const {
   status.version = versions_.data;
   status.format = versions_.format;
   status.group = driver_.files().cluster();
+  status.watches = watches_.size();
+  status.are_timers_stopped = are_timers_stopped();
   status.held_back = held_back();
   status.warning =
       consensus::second_group_warning(driver_.membership().founding_hosts(),

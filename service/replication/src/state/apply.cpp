@@ -1,4 +1,5 @@
-// Applies one entry of the log: its version, its time, and its commands within their sessions.
+// Applies one entry of the log: its version, its time, its timer, and its commands within their
+// sessions.
 
 #include <fmt/format.h>
 
@@ -37,11 +38,13 @@ bool State::apply(std::string_view entry, std::vector<CommandOutcome>* outcomes)
   if (!decoded || decoded->format < first_format || decoded->format > type_->format)
     throw Unreadable("a format that this release of Piccolo does not know");
   begin_entry(*decoded);
+  if (decoded->runs_timers) run_timer();
   if (outcomes != nullptr) outcomes->reserve(decoded->commands.size());
   for (const LoggedCommand& command : decoded->commands) {
     CommandOutcome outcome = execute(command, *decoded);
     if (outcomes != nullptr) outcomes->push_back(std::move(outcome));
   }
+  update_next_timer();
   const WallTime now = session_time();
   const Duration timeout = std::max(decoded->session_timeout, Duration(0));
   sessions_.expire(now - std::min(timeout, now - WallTime()), decoded->sessions_max);
@@ -70,6 +73,27 @@ void State::begin_entry(const Entry& entry) {
     call_user_code([this] { return fmt::format("`upgrade({})`", head_.version); },
                    [this] { machine_->upgrade(head_.version); });
   }
+}
+
+// If the user's function leaves something that is due, it runs again with the next entry.
+void State::run_timer() {
+  if (!type_->has_timers(head_.version))
+    throw Unreadable(fmt::format("timers, which this program does not have in version {} of `{}`",
+                                 head_.version, type_->name));
+  update_next_timer();
+  if (!next_timer_ || *next_timer_ > head_.elapsed) return;
+  ++head_.timer_runs;
+  has_changed_ = true;
+  const ObservedCall call(calls_, "on_timer");
+  call_user_code([] { return "`on_timer`"; }, [this] { machine_->on_timer(context()); });
+}
+
+void State::update_next_timer() {
+  if (!type_->has_timers(head_.version) || next_timer_as_of_ == changes()) return;
+  const ObservedCall call(calls_, "next_timer");
+  next_timer_ =
+      call_user_code([] { return "`next_timer`"; }, [this] { return machine_->next_timer(); });
+  next_timer_as_of_ = changes();
 }
 
 WallTime State::session_time() const noexcept {

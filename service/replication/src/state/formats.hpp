@@ -51,12 +51,13 @@ struct Entry {
   std::uint64_t sessions_max = 0;
   bool compares = false;  // the members compute a digest of their state after this entry
   std::vector<LoggedCommand> commands;
-  Duration elapsed{};  // since the previous entry, or less
+  Duration elapsed{};        // since the previous entry, or less
+  bool runs_timers = false;  // so that a member without timers stops, instead of diverging
   auto fields_of_format_1() {
     return std::tie(format, version, leader_version, time, session_timeout, sessions_max, compares,
                     commands);
   }
-  auto fields() { return std::tuple_cat(fields_of_format_1(), std::tie(elapsed)); }
+  auto fields() { return std::tuple_cat(fields_of_format_1(), std::tie(elapsed, runs_timers)); }
 };
 
 // The first slice of a snapshot. The sessions follow, and then the slices of the state machine.
@@ -76,13 +77,16 @@ struct SnapshotHead {
   std::uint64_t sessions_bytes = 0;
   Duration elapsed{};
   std::uint64_t index_base = 0;  // how far restores have moved `Context::index`
+  std::uint64_t timer_runs = 0;
   auto fields_of_format_1() {
     return std::tie(format, application, version, writer_version, time, commands, opened_sessions,
                     replies_hash, digest, is_sliced, sessions_bytes);
   }
-  auto fields() { return std::tuple_cat(fields_of_format_1(), std::tie(elapsed, index_base)); }
+  auto fields() {
+    return std::tuple_cat(fields_of_format_1(), std::tie(elapsed, index_base, timer_runs));
+  }
 
-  std::uint64_t last_index() const noexcept { return index_base + commands; }
+  std::uint64_t last_index() const noexcept { return index_base + commands + timer_runs; }
 };
 
 // Appends an entry, a head or a session with the fields that this format has.

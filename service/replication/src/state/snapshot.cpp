@@ -110,6 +110,9 @@ void State::end_restore() {
   if (head_.format > first_format) sessions_.set_back(session_time());
   if (!head_.is_sliced) restore_machine(std::exchange(saved_fields_, {}));
   head_.writer_version = type_->version;
+  if (type_->has_timers(head_.version))
+    next_timer_ =
+        call_user_code([] { return "`next_timer`"; }, [this] { return machine_->next_timer(); });
 }
 
 }  // namespace piccolo::replication::detail

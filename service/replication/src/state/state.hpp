@@ -96,6 +96,11 @@ class State {
   Context context() const noexcept {
     return {head_.last_index(), head_.time, head_.version, head_.elapsed};
   }
+  // It rises whenever the user's state may have changed.
+  std::uint64_t changes() const noexcept { return head_.last_index() + head_.version; }
+  std::uint64_t index_base() const noexcept { return head_.index_base; }
+  // Nothing if no timer is pending, or if this version of the group has no timers.
+  std::optional<Duration> next_timer() const noexcept { return next_timer_; }
   std::uint64_t commands() const noexcept { return head_.commands; }
   const Sessions& sessions() const noexcept { return sessions_; }
   // That of the last comparison. It is unknown for a while after a snapshot of another version.
@@ -106,6 +111,8 @@ class State {
 
  private:
   void begin_entry(const Entry& entry);
+  void run_timer();
+  void update_next_timer();
   CommandOutcome execute(const LoggedCommand& command, const Entry& entry);
   CommandOutcome control(Session& session, const LoggedCommand& command);
   WallTime session_time() const noexcept;
@@ -120,6 +127,8 @@ class State {
   Sessions sessions_;
   bool has_changed_ = true;
   bool has_compared_ = false;
+  std::optional<Duration> next_timer_;
+  std::optional<std::uint64_t> next_timer_as_of_;  // a value of `changes`
   std::optional<std::uint64_t> compared_replies_;  // their hash, until that of the state is known
 
   // While a snapshot is restored:

@@ -30,6 +30,10 @@ struct Stage {
 // clients.cpp. Returns a condition that is true when all clients have been served after the faults.
 sim::Condition add_clients(const Stage& stage);
 
+// features.cpp. Adds the checks of timers, watches and leader tasks, and then the user's own parts.
+// `is_at_rest` is true when the world's clients and its administrator have finished.
+void add_features(const Stage& stage, const sim::Condition& is_at_rest);
+
 // stragglers.cpp. Until the faults end, it sends old commands again, as a slow network could.
 Task<void> send_stragglers(Env& env, const Stage* stage);
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 #include <vector>
 
 #include "actors.hpp"
@@ -24,6 +25,7 @@ struct ClientPlan {
   Duration longest_pause{};
   bool sends_stragglers = false;
   std::size_t served_tasks = 0;
+  std::size_t watches = 0;  // that are waiting
 };
 
 // Submits a command, which it sometimes cancels, and settles it if the outcome is unknown.
@@ -46,7 +48,30 @@ Task<Result<std::string>> submit_and_settle(Env& env, ClientBase* client, const 
   co_return reply;
 }
 
-Task<void> send_requests(Env& env, ClientBase* client, ClientPlan* plan, std::size_t task) {
+// Most watches wait until they are answered, or until the run ends. Others time out or are
+// canceled.
+Task<void> send_watch(Env& env, ClientBase* client, ClientPlan* plan,
+                      std::shared_ptr<const Referee::Call> call) {
+  constexpr std::size_t lasting_max = 4;
+  const Stage& stage = *plan->stage;
+  Draws draws = env.random.stream("watches", call->tag);
+  const Duration soon = draws.between(Duration(1), stage.group.request_time());
+  const Duration never = std::chrono::hours(24);
+  const bool lasts = ++plan->watches <= lasting_max && draws.chance(2, 3);
+  const bool is_canceled_soon = !lasts && draws.chance(1, 2);
+  Task<Result<std::string>> watching = client->watch_encoded(
+      std::string(call->type->name), call->type->since, with_tag(call->tag, call->body),
+      lasts || is_canceled_soon ? never : soon);
+  const Duration limit = is_canceled_soon ? soon : 2 * never;
+  Result<std::string> reply = co_await with_timeout(env.clock, limit, std::move(watching));
+  if (!reply && reply.error() == std::errc::timed_out)
+    reply = failure(std::errc::operation_canceled);
+  --plan->watches;
+  stage.referee.finished(*call, reply);
+}
+
+Task<void> send_requests(Env& env, ClientBase* client, ClientPlan* plan, Scope* watches,
+                         std::size_t task) {
   const Stage& stage = *plan->stage;
   Draws draws = env.random.stream("workload", task);
   Draws timing = env.random.stream("pauses", task);
@@ -57,6 +82,12 @@ Task<void> send_requests(Env& env, ClientBase* client, ClientPlan* plan, std::si
     const bool is_after_faults = stage.is_calm();
     const std::optional<Referee::Call> call = stage.referee.draw(plan->is_old, draws);
     if (!call) co_return;
+    if (call->type->is_watch) {
+      watches->spawn(send_watch(env, client, plan, std::make_shared<const Referee::Call>(*call)));
+      // So that the run also ends if the workload has nothing else.
+      if (is_after_faults && timing.chance(1, 8)) ++successes;
+      continue;
+    }
     // Some callers give up while their command is on its way.
     const Duration longest = stage.group.request_time() * (is_after_faults ? 4 : 1);
     const Duration timeout = !is_after_faults && timing.chance(1, 16)
@@ -101,7 +132,7 @@ Task<void> run_client(Env& env, ClientPlan* plan) {
   scope.spawn(client.run());
   if (plan->sends_stragglers) scope.spawn(send_stragglers(env, &stage));
   for (std::size_t task = 0; task < plan->tasks; ++task)
-    scope.spawn(send_requests(env, &client, plan, task));
+    scope.spawn(send_requests(env, &client, plan, &scope, task));
   co_await scope.join();
 }
 

@@ -18,14 +18,16 @@ constexpr std::string_view order_check = "members execute the same commands";
 constexpr std::string_view reads_check = "reads are linearizable";
 constexpr std::string_view errors_check = "errors are true";
 constexpr std::string_view time_check = "time";
+constexpr std::string_view watch_check = "watches";
+constexpr std::string_view task_check = "leader tasks";
 
 }  // namespace
 
 Referee::Referee(sim::Simulation& sim, const Subject& subject, const Subject* old,
                  TimeChecks& times)
     : sim_(sim), subject_(subject), old_(old), times_(times), reference_(subject, old) {
-  for (const std::string_view check :
-       {deterministic_check, snapshot_check, invariant_check, upgrade_check, exception_check})
+  for (const std::string_view check : {deterministic_check, snapshot_check, invariant_check,
+                                       upgrade_check, exception_check, timer_check})
     sim.group_by_name(std::string(check));
 }
 
@@ -53,8 +55,18 @@ bool Referee::judge(const Check& check) {
 
 bool Referee::begin() {
   return judge([this] {
-    if (!std::exchange(has_begun_, true)) reference_.begin();
+    if (std::exchange(has_begun_, true)) return;
+    reference_.begin();
+    review_state();
   });
+}
+
+// The conditions of the world read the results, and must not run the user's code themselves.
+void Referee::review_state() {
+  next_timer_ = reference_.next_timer();
+  for (auto& [tag, watch] : waiting_)
+    watch.is_answerable = version() >= subject_.type.requests[watch.request].since &&
+                          reference_.can_answer(watch.request, watch.body);
 }
 
 void Referee::count(std::string_view check) { sim_.evaluated(check, 1, sim_.healed() ? 0 : 1); }
@@ -66,6 +78,7 @@ std::uint32_t Referee::version_after(std::size_t steps) const noexcept {
 void Referee::restored(std::size_t steps) {
   given_out_ = last_context_.index;
   tags_before_restore_ = asked_.size();
+  if (!fences_.empty()) fence_before_restore_ = *fences_.rbegin();
   times_.restored();
   executions_.resize(steps);
   last_context_ = {};
@@ -75,6 +88,7 @@ void Referee::restored(std::size_t steps) {
       reference_.execute(each.step);
       if (!each.step.name.empty()) last_context_ = each.step.context;
     }
+    review_state();
   });
 }
 
@@ -87,7 +101,23 @@ std::optional<Referee::Call> Referee::draw(bool is_old, Draws& draws) {
   Asked& asked = asked_.emplace_back();
   asked.began = times_.now();
   asked.steps_before = steps();
-  return Call{asked_.size(), &version.type.requests[drawn.request], std::move(drawn.body)};
+  const RequestType& type = version.type.requests[drawn.request];
+  const std::optional<std::size_t> known = subject_.type.find(type.name, true);
+  if (type.is_watch && known && subject_.type.requests[*known].is_watch &&
+      is_understood(subject_.type.requests[*known].fit(drawn.body))) {
+    waiting_[asked_.size()] = {*known, drawn.body};
+    if (!judge([this] { review_state(); })) return std::nullopt;
+  }
+  return Call{asked_.size(), &type, std::move(drawn.body)};
+}
+
+std::string Referee::answerable_watch() const {
+  for (const auto& [tag, watch] : waiting_) {
+    if (watch.is_answerable)
+      return fmt::format("`{}` is still waiting, although the state can answer it",
+                         reference_.describe_query(false, watch.request, watch.body));
+  }
+  return {};
 }
 
 std::string Referee::describe(const Call& call) const {
@@ -96,6 +126,8 @@ std::string Referee::describe(const Call& call) const {
 }
 
 void Referee::finished(const Call& call, const Result<std::string>& reply) {
+  waiting_.erase(call.tag);
+  if (reply && call.type->is_watch) ++watches_;
   judge([&] {
     // The old group may have answered it, so only a denial must still be true.
     const bool is_from_before = call.tag <= tags_before_restore_;
@@ -117,6 +149,7 @@ void Referee::check_error(const Call& call, const std::error_code& error) const 
       executions_[*asked.step].step.context.elapsed > Duration(0))
     throw Mistake(errors_check,
                   fmt::format("the session of `{}` has expired too early", describe(call)));
+  if (error == Error::no_change && call.type->is_watch) return;
   if (error == Error::other_group && tags_before_restore_ > 0) return;
   if (is_canceled(error) || std::ranges::count(transient, error) > 0) return;
   if (error == Error::not_upgraded && call.type->since > version_after(asked.steps_before)) return;
@@ -249,6 +282,9 @@ void Referee::add_execution(std::uint64_t tag, const Step& step) {
                           reference_.describe_context(step)));
   const bool has_old = old_ != nullptr && step.context.version <= old_->type.version;
   executions_.push_back({tag, step, reference_.execute(step)});
+  review_state();
+  if (step.is_timer) ++timers_;
+  if (subject_.type.has_timers(step.context.version)) count(timer_check);
   const Effect& effect = executions_.back().effects[0];
   count(deterministic_check);
   if (effect.state) count(snapshot_check);
@@ -307,7 +343,19 @@ bool Referee::check_state(const Copy& copy) {
   });
 }
 
-bool Referee::queries(const Copy& copy, std::size_t request, std::string_view body,
+bool Referee::leads(const Copy& copy, std::uint64_t fence) {
+  ++leader_tasks_;
+  return judge([&] {
+    count(task_check);
+    if (fences_.insert(fence).second && fence > fence_before_restore_) return;
+    throw Mistake(task_check,
+                  fmt::format("the leader task of n{} gets the fencing number {}, which is not new",
+                              copy.node + 1, fence));
+  });
+}
+
+bool Referee::queries(const Copy& copy, std::uint64_t tag, std::size_t request,
+                      std::string_view body, const Context& context,
                       std::optional<std::string>& expected) {
   return judge([&] {
     const RequestType& query = subject(copy.is_old).type.requests[request];
@@ -316,7 +364,14 @@ bool Referee::queries(const Copy& copy, std::size_t request, std::string_view bo
                                              copy.node + 1, query.name, query.since));
     if (sim_.is_logging())
       sim_.note("answering: " + reference_.describe_query(copy.is_old, request, body));
-    if (copy.steps == steps()) expected = reference_.query(copy.is_old, request, body);
+    if (waiting_.contains(tag) && query.is_watch) {
+      count(watch_check);
+      if (!copy.machine->condition_of(request, body)())
+        throw Mistake(watch_check,
+                      fmt::format("n{} answers `{}`, although `can_answer` is false", copy.node + 1,
+                                  reference_.describe_query(copy.is_old, request, body)));
+    }
+    if (copy.steps == steps()) expected = reference_.query(copy.is_old, request, body, context);
   });
 }
 

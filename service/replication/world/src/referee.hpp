@@ -11,7 +11,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -61,6 +63,8 @@ class Referee {
   // Draws the next request. Returns nothing if the run has failed.
   std::optional<Call> draw(bool is_old, Draws& draws);
   void finished(const Call& call, const Result<std::string>& reply);
+  // The first watch that waits although the latest state can answer it, or an empty string.
+  std::string answerable_watch() const;
 
   // ---- members; each returns false if the run has failed ----
 
@@ -72,11 +76,22 @@ class Referee {
   // The copy's state must be that after its steps.
   bool check_state(const Copy& copy);
   // The copy is about to answer this query. Afterwards, call `answered`.
-  bool queries(const Copy& copy, std::size_t request, std::string_view body,
-               std::optional<std::string>& expected);
+  bool queries(const Copy& copy, std::uint64_t tag, std::size_t request, std::string_view body,
+               const Context& context, std::optional<std::string>& expected);
   void answered(const Copy& copy, std::uint64_t tag, const std::string& reply,
                 const std::optional<std::string>& expected);
 
+  // A leader task begins with this fencing number, or ends.
+  bool leads(const Copy& copy, std::uint64_t fence);
+  void no_longer_leads() noexcept { --leader_tasks_; }
+
+  const AnyMachine& latest() const noexcept { return reference_.latest(false); }
+  std::optional<Duration> next_timer() const noexcept { return next_timer_; }
+  Duration elapsed() const noexcept { return last_context_.elapsed; }
+  std::size_t leader_tasks() const noexcept { return leader_tasks_; }  // that are running
+  std::uint64_t leader_tasks_begun() const noexcept { return fences_.size(); }
+  std::uint64_t timers() const noexcept { return timers_; }
+  std::uint64_t watches() const noexcept { return watches_; }  // that were answered
   std::size_t steps() const noexcept { return executions_.size(); }
   std::uint32_t version() const noexcept { return version_after(steps()); }
   std::uint64_t acknowledged() const noexcept { return acknowledged_; }
@@ -98,6 +113,13 @@ class Referee {
         answers;  // to a query, each after so many steps
   };
 
+  struct WaitingWatch {
+    std::size_t request = 0;
+    std::string body;
+    bool is_answerable = false;
+  };
+
+  void review_state();
   template <class Check>
   bool judge(const Check& check);
   void check_context(const Step& step);
@@ -124,7 +146,14 @@ class Referee {
   bool has_begun_ = false;
   bool has_failed_ = false;
   std::deque<Execution> executions_;
-  std::deque<Asked> asked_;  // by their tags, from 1
+  std::deque<Asked> asked_;                        // by their tags, from 1
+  std::map<std::uint64_t, WaitingWatch> waiting_;  // by their tags
+  std::optional<Duration> next_timer_;
+  std::set<std::uint64_t> fences_;
+  std::uint64_t fence_before_restore_ = 0;
+  std::size_t leader_tasks_ = 0;
+  std::uint64_t timers_ = 0;
+  std::uint64_t watches_ = 0;
   std::uint64_t acknowledged_ = 0;
   std::uint64_t reads_ = 0;
   std::uint64_t unknown_ = 0;

@@ -4,13 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <chrono>
+#include <cstdlib>
 #include <span>
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "shifted_clock.hpp"
-#include "state/user_code.hpp"
 
 namespace piccolo::replication::detail {
 namespace {
@@ -26,16 +26,6 @@ constexpr std::string_view upgrade_advice =
     "While `context.version` is the old one, the new version must behave as the old one did. Add "
     "new "
     "fields at the end of `fields()`, and fill them in `upgrade(version)`";
-
-// Turns an exception of the user's code into a `Mistake`.
-template <class Name, class Call>
-auto guarded(const Name& name, const Call& call) {
-  try {
-    return call_user_code(name, call);
-  } catch (const MachineFailed& error) {
-    throw Mistake(exception_check, error.what());
-  }
-}
 
 std::uint64_t hash_of_slices(const std::vector<std::string>& slices) {
   std::uint64_t hash = 0;
@@ -120,7 +110,14 @@ std::uint64_t hash_of(const AnyMachine& machine, const MachineType& type, std::u
   return hash_of_slices(slices_of(machine, type.is_sliced(version)));
 }
 
+std::string seconds_text(Duration time) {
+  const auto millis = time / std::chrono::milliseconds(1);
+  return fmt::format("{}{}.{:03} s", millis < 0 ? "-" : "", std::abs(millis / 1000),
+                     std::abs(millis % 1000));
+}
+
 std::string Reference::describe(const Step& step) const {
+  if (step.is_timer) return "on_timer";
   if (step.name.empty()) return fmt::format("upgrade({})", step.context.version);
   const std::optional<std::size_t> known = subject_.type.find(step.name, false);
   const auto shape = known ? subject_.type.requests[*known].shape : nullptr;
@@ -129,10 +126,13 @@ std::string Reference::describe(const Step& step) const {
 
 std::string Reference::describe_context(const Step& step) const {
   const std::optional<std::size_t> known = subject_.type.find(step.name, false);
-  if (!known || !subject_.type.requests[*known].takes_context) return {};
-  const auto millis = step.context.time.time_since_epoch() / std::chrono::milliseconds(1);
-  return fmt::format(" (index {}, time {}.{:03} s)", step.context.index, millis / 1000,
-                     millis % 1000);
+  if (!step.is_timer && (!known || !subject_.type.requests[*known].takes_context)) return {};
+  // Reports about a state machine without timers keep the text that `known` may match.
+  if (subject_.type.timers_since != 0)
+    return fmt::format(" (index {}, elapsed {})", step.context.index,
+                       seconds_text(step.context.elapsed));
+  return fmt::format(" (index {}, time {})", step.context.index,
+                     seconds_text(step.context.time.time_since_epoch()));
 }
 
 std::string Reference::describe_reply(std::string_view name, bool is_query,
@@ -176,6 +176,7 @@ std::shared_ptr<AnyMachine> Reference::restore(const std::vector<std::string>& s
 void Reference::begin() {
   const auto name = [] { return "the constructor"; };
   version_ = 1;
+  context_ = {};
   unchecked_left_ = 0;
   first_ = guarded(name, subject_.type.create);
   {
@@ -185,6 +186,7 @@ void Reference::begin() {
   const std::string when = "before the first command";
   check_state(when);
   if (old_ != nullptr) {
+    check_timers_of_old();
     old_copy_ = guarded(name, old_->type.create);
     if (old_->type.version == version_) check_old_state(when);
   }
@@ -196,6 +198,10 @@ std::string Reference::run(AnyMachine& machine, const Subject& version, const St
   const auto name = [&] {
     return fmt::format("`{}`, which would stop every member,", describe(step));
   };
+  if (step.is_timer) {
+    guarded(name, [&] { machine.on_timer(step.context); });
+    return {};
+  }
   if (step.name.empty()) {
     guarded(name, [&] { machine.upgrade(step.context.version); });
     return {};
@@ -220,7 +226,12 @@ std::string Reference::run(AnyMachine& machine, const Subject& version, const St
 }
 
 std::array<Effect, 2> Reference::execute(const Step& step) {
+  check_turn_of_timer(step);
+  const bool is_timer_checked = step.is_timer && unchecked_left_ == 0;
+  const auto before = is_timer_checked ? snapshot(*first_, subject_) : std::vector<std::string>();
   version_ = step.context.version;
+  if (!step.name.empty()) context_ = step.context;
+  context_.version = version_;
   const bool has_old = old_ != nullptr && version_ <= old_->type.version;
   std::array<Effect, 2> effects;
   effects[0].reply = run(*first_, subject_, step);
@@ -247,6 +258,7 @@ std::array<Effect, 2> Reference::execute(const Step& step) {
   } else {
     --unchecked_left_;
   }
+  if (is_timer_checked) check_progress_of_timer(step, before);
   // The invariant may rely on what `upgrade` sets up.
   if (version_ == subject_.type.version) check_invariant(when);
   return effects;
@@ -279,6 +291,7 @@ std::uint64_t Reference::check_state(const std::string& when) {
                       : "A member that this has changed is probably missing from `fields()`, of "
                         "the state machine or of a struct in it"));
   }
+  if (subject_.type.has_timers(version_)) check_next_timer(*restored, slices, when);
   std::size_t bytes = 0;
   for (const std::string& slice : slices) bytes += slice.size();
   unchecked_left_ = bytes / checked_bytes_per_step;
@@ -318,8 +331,9 @@ void Reference::check_old_reply(const Step& step, const std::string& reply,
 }
 
 void Reference::check_invariant(const std::string& when) const {
-  const std::optional<std::string> complaint = guarded([&] { return when + ", the invariant"; },
-                                                       [&] { return subject_.complaint(*first_); });
+  const std::optional<std::string> complaint =
+      guarded([&] { return when + ", the invariant"; },
+              [&] { return subject_.complaint(*first_, context_); });
   if (!complaint) return;
   throw Mistake(invariant_check,
                 fmt::format("{}, {}\nthe state is: {}", when,
@@ -334,35 +348,43 @@ std::string Reference::describe_query(bool is_old, std::size_t request,
   return fmt::format("{} {}", type.name, printable(text_of(body, type.shape), shown_characters));
 }
 
-std::optional<std::string> Reference::ask(bool is_old, std::size_t request,
-                                          std::string_view body) const {
+std::optional<std::string> Reference::ask(bool is_old, std::size_t request, std::string_view body,
+                                          const Context& context) const {
   const auto name = [&] {
     return fmt::format("the query `{}`", describe_query(is_old, request, body));
   };
-  const auto call = [&] { return latest(is_old).query(request, body); };
+  const auto call = [&] { return latest(is_old).query(request, body, context); };
   const std::optional<std::string> reply = guarded(name, call);
   const ShiftedClock later;
   return guarded(name, call) == reply ? reply : std::nullopt;
 }
 
-std::optional<std::string> Reference::query(bool is_old, std::size_t request,
-                                            std::string_view body) const {
-  std::optional<std::string> reply = ask(is_old, request, body);
+std::optional<std::string> Reference::query(bool is_old, std::size_t request, std::string_view body,
+                                            const Context& context) const {
+  std::optional<std::string> reply = ask(is_old, request, body, context);
   if (reply && old_ != nullptr && version_ <= old_->type.version)
-    check_other_version(is_old, request, body, *reply);
+    check_other_version(is_old, request, body, context, *reply);
   return reply;
+}
+
+bool Reference::can_answer(std::size_t request, std::string_view body) const {
+  const auto name = [&] {
+    return fmt::format("`can_answer` of `{}`", describe_query(false, request, body));
+  };
+  return guarded(name, [&] { return first_->condition_of(request, body)(); });
 }
 
 // A query whose `since` was raised may have new replies.
 void Reference::check_other_version(bool is_old, std::size_t request, std::string_view body,
-                                    const std::string& reply) const {
+                                    const Context& context, const std::string& reply) const {
   const RequestType& type = (is_old ? *old_ : subject_).type.requests[request];
   const MachineType& other_type = (is_old ? subject_ : *old_).type;
   const std::optional<std::size_t> same = other_type.find(type.name, true);
   if (!same || other_type.requests[*same].since != type.since ||
       !is_understood(other_type.requests[*same].fit(body)))
     return;
-  const std::optional<std::string> other = ask(!is_old, *same, body);
+  if (other_type.requests[*same].is_watch && !latest(!is_old).condition_of(*same, body)()) return;
+  const std::optional<std::string> other = ask(!is_old, *same, body, context);
   if (!other) return;
   const std::string& old_reply = is_old ? reply : *other;
   const std::string& new_reply = is_old ? *other : reply;

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "piccolo/replication/detail/subject.hpp"
+#include "state/user_code.hpp"
 
 namespace piccolo::replication::detail {
 
@@ -30,6 +31,7 @@ inline constexpr std::string_view snapshot_check = "snapshots are complete";
 inline constexpr std::string_view invariant_check = "invariant";
 inline constexpr std::string_view upgrade_check = "upgrade keeps the state";
 inline constexpr std::string_view exception_check = "no exception";
+inline constexpr std::string_view timer_check = "timers";
 
 // A check has failed. The text speaks of the user's commands and state.
 struct Mistake : std::runtime_error {
@@ -37,11 +39,12 @@ struct Mistake : std::runtime_error {
   std::string_view check;
 };
 
-// A command, or a call of `upgrade`.
+// A command, or a call of `upgrade` or `on_timer`.
 struct Step {
   std::string_view name;  // empty for `upgrade`
   std::string body;
   Context context;
+  bool is_timer = false;
   bool operator==(const Step&) const = default;
 };
 
@@ -53,6 +56,19 @@ struct Effect {
 
 // A hash of the machine's snapshot in this version of the group.
 std::uint64_t hash_of(const AnyMachine& machine, const MachineType& type, std::uint32_t version);
+
+// Turns an exception of the user's code into a `Mistake`.
+template <class Name, class Call>
+auto guarded(const Name& name, const Call& call) {
+  try {
+    return call_user_code(name, call);
+  } catch (const MachineFailed& error) {
+    throw Mistake(exception_check, error.what());
+  }
+}
+
+// "1.250 s"
+std::string seconds_text(Duration time);
 
 // All functions throw `Mistake`.
 class Reference {
@@ -66,7 +82,12 @@ class Reference {
   std::array<Effect, 2> execute(const Step& step);
   // Returns the reply of one version to a query about the latest state. A query need not be
   // deterministic, and this returns nothing if two calls disagree.
-  std::optional<std::string> query(bool is_old, std::size_t request, std::string_view body) const;
+  std::optional<std::string> query(bool is_old, std::size_t request, std::string_view body,
+                                   const Context& context) const;
+  // Whether the latest state can answer this watch.
+  bool can_answer(std::size_t request, std::string_view body) const;
+  // Of the latest state. Nothing if this version of the group has no timers.
+  std::optional<Duration> next_timer() const;
 
   // Names the first field in which the machine differs from one that has executed these steps: ",
   // in the field `leases`".
@@ -93,9 +114,17 @@ class Reference {
   std::uint64_t check_old_state(const std::string& when) const;
   void check_old_reply(const Step& step, const std::string& reply,
                        const std::string& old_reply) const;
-  std::optional<std::string> ask(bool is_old, std::size_t request, std::string_view body) const;
+  std::optional<std::string> ask(bool is_old, std::size_t request, std::string_view body,
+                                 const Context& context) const;
   void check_other_version(bool is_old, std::size_t request, std::string_view body,
-                           const std::string& reply) const;
+                           const Context& context, const std::string& reply) const;
+  // timer_checks.cpp
+  void check_timers_of_old() const;
+  void check_turn_of_timer(const Step& step) const;
+  void check_progress_of_timer(const Step& step, const std::vector<std::string>& before) const;
+  void check_next_timer(AnyMachine& restored, const std::vector<std::string>& slices,
+                        const std::string& when) const;
+
   void check_invariant(const std::string& when) const;
 
   const Subject& subject_;
@@ -104,6 +133,7 @@ class Reference {
   std::shared_ptr<AnyMachine> second_;
   std::shared_ptr<AnyMachine> old_copy_;
   std::uint32_t version_ = 1;       // of the group
+  Context context_;                 // of the last step
   std::size_t unchecked_left_ = 0;  // steps until the state is checked again
 };
 

@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "piccolo/replication/leader.hpp"
+
 namespace piccolo::replication::detail {
 namespace {
 
@@ -46,14 +48,33 @@ class Watched final : public AnyMachine {
     ++copy_.steps;
     referee_.executed(copy_, "");
   }
-  std::optional<std::string> query(std::size_t request, std::string_view body) const override {
+  std::optional<std::string> query(std::size_t request, std::string_view body,
+                                   const Context& context) const override {
     const std::uint64_t tag = take_tag(body);
     std::optional<std::string> expected;
-    if (!check() || !referee_.queries(copy_, request, body, expected)) return "";
-    std::string reply = machine_->query(request, body).value();
+    if (!check() || !referee_.queries(copy_, tag, request, body, context, expected)) return "";
+    std::string reply = machine_->query(request, body, context).value();
     referee_.answered(copy_, tag, reply, expected);
     return reply;
   }
+
+  std::function<bool()> condition_of(std::size_t request, std::string_view body) const override {
+    take_tag(body);
+    if (!check()) return [] { return false; };
+    return [this, condition = machine_->condition_of(request, body)] {
+      return check() && condition();
+    };
+  }
+  std::optional<Duration> next_timer() const override {
+    return check() ? machine_->next_timer() : std::nullopt;
+  }
+  void on_timer(const Context& context) override {
+    if (!check() || !referee_.executes(copy_, 0, Step{"on_timer", {}, context, true})) return;
+    machine_->on_timer(context);
+    ++copy_.steps;
+    referee_.executed(copy_, "");
+  }
+  const AnyMachine& unwrapped() const noexcept override { return *machine_; }
 
   Slices snapshot(bool is_sliced) const override {
     Slices rest = check() ? machine_->snapshot(is_sliced) : [] { return std::string(); };
@@ -91,6 +112,14 @@ class Watched final : public AnyMachine {
   mutable bool is_unchecked_ = false;
 };
 
+Task<void> watch_leader_task(Referee* referee, Copy copy, Env& env, Leadership& leadership) {
+  const auto end = [](Referee* counting) { counting->no_longer_leads(); };
+  const std::unique_ptr<Referee, decltype(end)> counted(referee);
+  if (!referee->leads(copy, leadership.fence())) co_return;
+  Task<void> task = referee->subject(copy.is_old).type.leader_task(env, leadership);
+  co_await std::move(task);
+}
+
 }  // namespace
 
 std::string with_tag(std::uint64_t tag, std::string_view body) {
@@ -103,6 +132,11 @@ MachineType watched_type(Referee& referee, bool is_old, std::size_t node) {
     request.fit = [fit = std::move(request.fit)](std::string_view body) {
       take_tag(body);
       return fit(body);
+    };
+  }
+  if (type.leader_task) {
+    type.leader_task = [&referee, copy = Copy{node, is_old}](Env& env, Leadership& leadership) {
+      return watch_leader_task(&referee, copy, env, leadership);
     };
   }
   type.create = [&referee, is_old, node] {

@@ -166,6 +166,7 @@ void build_world(sim::Simulation& sim, const Subjects& subjects) {
       },
       [&stage] { return laggard(stage).empty() ? unnoticed_divergence(stage) : laggard(stage); });
   watch_group(stage);
+  add_features(stage, [are_served, are_members] { return are_served() && are_members(); });
 }
 
 // A name for `--world`.

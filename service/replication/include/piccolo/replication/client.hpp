@@ -13,13 +13,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/replication/detail/machine_of.hpp"
+#include "piccolo/replication/detail/replies.hpp"
 #include "piccolo/replication/error.hpp"
 #include "piccolo/replication/status.hpp"
 #include "piccolo/tls/tls.hpp"
@@ -60,6 +60,8 @@ class Proposal {
  private:
   template <StateMachine M>
   friend class Client;
+  template <StateMachine M>
+  friend class BlockingClient;
   std::shared_ptr<detail::ProposalState> state_;
 };
 
@@ -116,6 +118,8 @@ class ClientBase {
                                             Duration timeout);
   Task<Result<std::string>> read_encoded(std::string name, std::uint32_t since, std::string body,
                                          Duration timeout);
+  Task<Result<std::string>> watch_encoded(std::string name, std::uint32_t since, std::string body,
+                                          Duration timeout);
 
  private:
   class Impl;
@@ -137,7 +141,7 @@ class Client : public ClientBase {
                                                               Duration timeout) {
     static_assert(detail::is_listed<Command, typename M::Commands>,
                   "`propose` takes one of the state machine's `Commands`; use `read` for a query");
-    return decoded<typename Command::Reply>(
+    return detail::decoded<typename Command::Reply>(
         propose_encoded(std::string(Command::name), detail::since_of<Command>(),
                         rpc::Codec<Command>::encode(command), timeout));
   }
@@ -149,7 +153,7 @@ class Client : public ClientBase {
                                                              Duration timeout) {
     static_assert(detail::is_listed<Command, typename M::Commands>,
                   "a `Proposal` takes one of the state machine's `Commands`");
-    return decoded<typename Command::Reply>(submit_encoded(proposal.state_, timeout));
+    return detail::decoded<typename Command::Reply>(submit_encoded(proposal.state_, timeout));
   }
 
   // Returns the reply of a command whose `submit` has failed or was canceled. If it fails with
@@ -159,33 +163,23 @@ class Client : public ClientBase {
   template <class Command>
   [[nodiscard]] Task<Result<typename Command::Reply>> settle(const Proposal<Command>& proposal,
                                                              Duration timeout) {
-    return decoded<typename Command::Reply>(settle_encoded(proposal.state_, timeout));
+    return detail::decoded<typename Command::Reply>(settle_encoded(proposal.state_, timeout));
   }
 
   // The reply is linearizable: it reflects every command that was acknowledged before this call.
   // A command with an unknown outcome can still be executed later, so a query cannot settle one.
+  //
+  // A `Watch` waits until the state can answer it, even if the leader changes meanwhile. It fails
+  // with `no_change` at its timeout, and with `other_group` if the group has been restored.
   template <class Query>
   [[nodiscard]] Task<Result<typename Query::Reply>> read(const Query& query, Duration timeout) {
     static_assert(detail::is_listed<Query, typename M::Queries>,
                   "`read` takes one of the state machine's `Queries`; use `propose` for a command");
-    return decoded<typename Query::Reply>(read_encoded(std::string(Query::name),
-                                                       detail::since_of<Query>(),
-                                                       rpc::Codec<Query>::encode(query), timeout));
-  }
-
- private:
-  template <class Reply>
-  static Task<Result<Reply>> decoded(Task<Result<std::string>> exchange) {
-    const Result<std::string> bytes = co_await std::move(exchange);
-    if (!bytes) co_return failure(bytes.error());
-    co_return decode<Reply>(*bytes);
-  }
-  template <class Reply>
-  static Result<Reply> decode([[maybe_unused]] std::string_view bytes) {
-    Result<Reply> reply;
-    if constexpr (!std::is_void_v<Reply>) reply = rpc::Codec<Reply>::decode(bytes);
-    if (!reply) reply = failure(make_error_code(Error::bad_reply));
-    return reply;
+    const auto send =
+        detail::IsWatch<Query> ? &ClientBase::watch_encoded : &ClientBase::read_encoded;
+    return detail::decoded<typename Query::Reply>(
+        (this->*send)(std::string(Query::name), detail::since_of<Query>(),
+                      rpc::Codec<Query>::encode(query), timeout));
   }
 };
 

@@ -34,6 +34,7 @@ enum class Error : std::uint8_t {
   too_many_clients = 18,
   not_permitted = 19,  // the client is none of the leader's `administrators`
   other_group = 20,
+  no_change = 21,  // the state could not answer a watch before its timeout
 };
 
 std::error_code make_error_code(Error error) noexcept;

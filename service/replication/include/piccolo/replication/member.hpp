@@ -21,6 +21,7 @@
 #include "piccolo/core/task.hpp"
 #include "piccolo/replication/detail/machine_of.hpp"
 #include "piccolo/replication/error.hpp"
+#include "piccolo/replication/leader.hpp"
 #include "piccolo/replication/status.hpp"
 #include "piccolo/tls/tls.hpp"
 
@@ -74,6 +75,8 @@ struct MemberOptions {
   // Keeps an existing group at its present version and format, so that this member and the others
   // can still go back to their old program.
   bool hold_versions = false;
+  // So many watches may wait at the leader, with 32 MiB of queries. Further ones try again.
+  std::size_t watches_max = 50'000;
 };
 
 namespace detail {
@@ -116,6 +119,8 @@ class Member {
   // Throws std::invalid_argument for an option that cannot work.
   Member(Env& env, MemberOptions options)
       : member_(env, detail::MachineOf<M>::type(), std::move(options), nullptr) {}
+  Member(Env& env, MemberOptions options, LeaderTask<M> leader_task)
+      : member_(env, detail::type_with<M>(std::move(leader_task)), std::move(options), nullptr) {}
 
   // Runs until it is canceled. A leader then first hands over to another member. If it fails, the
   // log says why and what to do:

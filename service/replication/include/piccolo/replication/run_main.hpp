@@ -7,7 +7,10 @@
 // It has the commands `serve`, `status`, `call`, `member`, `backup` and `restore`. See `--help` and
 // docs/reference/replication-operations.md.
 
+#include <utility>
+
 #include "piccolo/replication/detail/machine_of.hpp"
+#include "piccolo/replication/leader.hpp"
 
 namespace piccolo::replication {
 
@@ -22,6 +25,14 @@ int run_any_main(int argc, char** argv, const MachineType& type);
 template <StateMachine M>
 int run_main(int argc, char** argv) {
   return detail::run_any_main(argc, argv, detail::MachineOf<M>::type());
+}
+
+// The same with a task for the leader. `leader_task` is anything that converts to `LeaderTask<M>`.
+template <StateMachine M, class Function>
+int run_main(int argc, char** argv, Function leader_task) {
+  static_assert(std::is_convertible_v<Function, LeaderTask<M>>,
+                "a leader task is a function `Task<void> (Env&, replication::Leader<M>&)`");
+  return detail::run_any_main(argc, argv, detail::type_with<M>(std::move(leader_task)));
 }
 
 }  // namespace piccolo::replication

@@ -28,6 +28,7 @@
 //   once they all know that version.
 // * `snapshot() const` and `restore(std::string_view slice)`, instead of `fields()`, for a state
 //   that is too large to encode in one piece.
+// * `Timers`, and queries that are a `Watch`. A query can also take a `const Context&`.
 
 #include <concepts>
 #include <cstdint>
@@ -42,8 +43,8 @@ namespace piccolo::replication {
 
 // Gives `apply` the facts that are the same on all members, such as the time.
 struct Context {
-  // Rises by one with each command, from 1, and jumps ahead when the group is restored from a
-  // backup. So it never repeats.
+  // Rises by one with each command and each timer, from 1, and jumps ahead when the group is
+  // restored from a backup. So it never repeats.
   std::uint64_t index = 0;
   // The leader's wall clock when it logged the command. It never goes back, and does not follow a
   // clock that is far ahead of a majority's. Use it for dates, and `elapsed` for deadlines.
@@ -56,6 +57,26 @@ struct Context {
 
   bool operator==(const Context&) const = default;
 };
+
+// Asks for timers, as a constant of the state machine:
+//
+//   static constexpr replication::Timers timers{};
+//   std::optional<Duration> next_timer() const;          // in `Context::elapsed`; keep it cheap
+//   void on_timer(const replication::Context& context);  // handles what is due, and nothing else
+//
+// Every member calls `on_timer` at the same place in the log, before any command whose
+// `Context::elapsed` has reached `next_timer`. The rules for `apply` hold for both functions.
+struct Timers {
+  std::uint32_t since = 1;  // the first version of the state machine that has timers
+};
+
+// Makes a query wait until the state can answer it, as a constant of that query:
+//
+//   static constexpr replication::Watch watch{};
+//   bool can_answer(const ChangesAfter& query) const;  // in the state machine; keep it cheap
+//
+// The leader does not ask after every command, so `can_answer` should stay true once it is.
+struct Watch {};
 
 // A struct that can be replicated.
 template <class M>

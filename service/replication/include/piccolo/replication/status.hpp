@@ -48,14 +48,16 @@ struct Status {
   std::string held_back = {};  // why the format or the version does not rise, if one could
   // A danger that does not keep this member from working: "lists only 1 of 3 members ...".
   std::string warning = {};
-  std::uint64_t clients = 0;  // that are connected
+  std::uint64_t clients = 0;        // that are connected
+  std::uint64_t watches = 0;        // that wait at this member
+  bool are_timers_stopped = false;  // the state machine has timers, but the group uses format 1
 
   bool is_ready() const noexcept { return problem.empty(); }
   auto fields() {
     return std::tie(application, address, role, leader, problem, term, leader_changes, commit_index,
                     applied_index, commands, sessions, snapshot_bytes, version, newest_version,
                     has_diverged, members, protocol, group, format, newest_format, held_back,
-                    warning, clients);
+                    warning, clients, watches, are_timers_stopped);
   }
 };
 

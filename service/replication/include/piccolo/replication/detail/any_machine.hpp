@@ -14,6 +14,8 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/core/env.hpp"
+#include "piccolo/core/task.hpp"
 #include "piccolo/replication/state_machine.hpp"
 #include "piccolo/rpc/detail/message_shapes.hpp"
 
@@ -34,8 +36,18 @@ class AnyMachine {
   // These two return the encoded reply, or nothing if the body cannot be decoded.
   virtual std::optional<std::string> apply(std::size_t request, std::string_view body,
                                            const Context& context) = 0;
-  virtual std::optional<std::string> query(std::size_t request, std::string_view body) const = 0;
+  virtual std::optional<std::string> query(std::size_t request, std::string_view body,
+                                           const Context& context) const = 0;
   virtual void upgrade(std::uint32_t version) = 0;
+
+  // Only for a watch whose body fits. The result calls `can_answer`, so the machine must outlive
+  // it.
+  virtual std::function<bool()> condition_of(std::size_t request, std::string_view body) const = 0;
+  // Without timers, these return nothing and do nothing.
+  virtual std::optional<Duration> next_timer() const = 0;
+  virtual void on_timer(const Context& context) = 0;
+  // The machine that has the user's struct. The simulation test wraps it in another one.
+  virtual const AnyMachine& unwrapped() const noexcept { return *this; }
 
   // A snapshot that is not sliced has one slice, with all of `fields()`. The machine must outlive
   // the result.
@@ -60,7 +72,10 @@ struct RequestType {
   // Encodes a request from one word for each field, or says what is wrong with the words.
   std::expected<std::string, std::string> (*from_words)(std::span<const std::string>) = nullptr;
   bool takes_context = false;  // whether its `apply` has a `Context` parameter
+  bool is_watch = false;
 };
+
+class Leadership;
 
 struct MachineType {
   std::string_view name;
@@ -71,9 +86,14 @@ struct MachineType {
   std::function<std::shared_ptr<AnyMachine>()> create;
   std::vector<std::string> near_misses = {};  // warnings about members that the library ignores
   std::uint32_t format = newest_format;       // tests lower it, to act as an earlier release
+  std::uint32_t timers_since = 0;             // the first version with timers, or 0
+  std::function<Task<void>(Env&, Leadership&)> leader_task = nullptr;
 
   bool is_sliced(std::uint32_t in_version) const noexcept {
     return sliced_since != 0 && in_version >= sliced_since;
+  }
+  bool has_timers(std::uint32_t in_version) const noexcept {
+    return timers_since != 0 && in_version >= timers_since;
   }
   // Returns the index of the command or query with this name.
   std::optional<std::size_t> find(std::string_view request, bool is_query) const noexcept;

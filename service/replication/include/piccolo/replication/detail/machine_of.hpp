@@ -68,16 +68,34 @@ std::optional<std::string> apply_to(M& machine, std::string_view body, const Con
 }
 
 template <class M, class Q>
-std::optional<std::string> query_of(const M& machine, std::string_view body) {
+std::optional<std::string> query_of(const M& machine, std::string_view body,
+                                    [[maybe_unused]] const Context& context) {
   const Result<Q> query = rpc::Codec<Q>::decode(body);
   if (!query) return std::nullopt;
   if constexpr (requires { machine.query(*query); }) {
     return encoded_reply<typename Q::Reply>([&] { return machine.query(*query); });
+  } else if constexpr (requires { machine.query(*query, context); }) {
+    return encoded_reply<typename Q::Reply>([&] { return machine.query(*query, context); });
   } else {
     static_assert(sizeof(Q) == 0,
                   "each of `Queries` needs a function `Reply query(const Query&) const` in the "
-                  "state machine");
+                  "state machine; it may take a `const replication::Context&` too");
     return std::nullopt;
+  }
+}
+
+template <class M, class Q>
+std::function<bool()> condition_for([[maybe_unused]] const M& machine,
+                                    [[maybe_unused]] std::string_view body) {
+  static_assert(
+      !IsWatch<Q> || HasCondition<M, Q>,
+      "a watch needs a function `bool can_answer(const Query&) const` in the state machine");
+  if constexpr (IsWatch<Q> && HasCondition<M, Q>) {
+    return [&machine, query = std::make_shared<const Q>(rpc::Codec<Q>::decode(body).value())] {
+      return machine.can_answer(*query);
+    };
+  } else {
+    return nullptr;
   }
 }
 
@@ -116,6 +134,8 @@ RequestType request_type() {
                    rpc::detail::shape_of<R>(),
                    rpc::detail::shape_of<typename R::Reply>(),
                    &from_words<R>};
+  static_assert(IsQuery || !IsWatch<R>, "only a query can be a watch, so list it in `Queries`");
+  type.is_watch = IsWatch<R>;
   if constexpr (!IsQuery) type.takes_context = TakesContext<M, R>;
   return type;
 }
@@ -153,6 +173,14 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     }
     if constexpr (requires { M::applies_during_snapshot; })
       type.applies_during_snapshot = M::applies_during_snapshot;
+    if constexpr (HasTimers<M>) {
+      static_assert(HasTimerFunctions<M>,
+                    "with `timers`, a state machine needs `std::optional<Duration> next_timer() "
+                    "const` and `void on_timer(const replication::Context&)`");
+      static_assert(M::timers.since >= 1 && M::timers.since <= version_of<M>(),
+                    "the `since` of the timers must be from 1 to the state machine's `version`");
+      type.timers_since = M::timers.since;
+    }
     type.near_misses = near_misses_of<M, Commands..., Queries...>();
     return type;
   }
@@ -165,10 +193,23 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     constexpr std::array<Function, sizeof...(Commands)> functions{&apply_to<M, Commands>...};
     return functions.at(request)(state_, body, context);
   }
-  std::optional<std::string> query(std::size_t request, std::string_view body) const override {
-    using Function = std::optional<std::string> (*)(const M&, std::string_view);
+  std::optional<std::string> query(std::size_t request, std::string_view body,
+                                   const Context& context) const override {
+    using Function = std::optional<std::string> (*)(const M&, std::string_view, const Context&);
     constexpr std::array<Function, sizeof...(Queries)> functions{&query_of<M, Queries>...};
+    return functions.at(request - sizeof...(Commands))(state_, body, context);
+  }
+  std::function<bool()> condition_of(std::size_t request, std::string_view body) const override {
+    using Function = std::function<bool()> (*)(const M&, std::string_view);
+    constexpr std::array<Function, sizeof...(Queries)> functions{&condition_for<M, Queries>...};
     return functions.at(request - sizeof...(Commands))(state_, body);
+  }
+  std::optional<Duration> next_timer() const override {
+    if constexpr (HasTimers<M>) return state_.next_timer();
+    return std::nullopt;
+  }
+  void on_timer([[maybe_unused]] const Context& context) override {
+    if constexpr (HasTimers<M>) state_.on_timer(context);
   }
   void upgrade([[maybe_unused]] std::uint32_t version) override {
     if constexpr (HasUpgrade<M>) state_.upgrade(version);

@@ -6,12 +6,14 @@
 #include <concepts>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <vector>
 
+#include "piccolo/replication/state_machine.hpp"
 #include "piccolo/rpc/codec.hpp"
 
 namespace piccolo::replication::detail {
@@ -45,6 +47,22 @@ concept HasSlices = requires(const M& constant, M& machine, std::string_view sli
 template <class M>
 concept HasUpgrade = requires(M& machine, std::uint32_t version) { machine.upgrade(version); };
 
+// These go by the types of the constants, so that no struct gets them by accident.
+template <class M>
+concept HasTimers = std::same_as<decltype(&M::timers), const Timers*>;
+template <class Q>
+concept IsWatch = std::same_as<decltype(&Q::watch), const Watch*>;
+
+template <class M>
+concept HasTimerFunctions = requires(const M& constant, M& machine, const Context& context) {
+  { constant.next_timer() } -> std::convertible_to<std::optional<Duration>>;
+  { machine.on_timer(context) } -> std::same_as<void>;
+};
+template <class M, class Q>
+concept HasCondition = requires(const M& machine, const Q& query) {
+  { machine.can_answer(query) } -> std::same_as<bool>;
+};
+
 // If `M` has one of these names in any form, even a private or overloaded one, it is ambiguous in
 // `BothNames<M>`.
 struct OptionalNames {
@@ -75,8 +93,14 @@ bool is_ordinary_data([[maybe_unused]] Pointer member) {
   }
 }
 
-template <class R>
+template <class M, class R>
 void add_near_misses_of_request([[maybe_unused]] std::vector<std::string>& warnings) {
+  // The cast compares the parameter's type, so it does not instantiate a template of the user's.
+  if constexpr (!IsWatch<R> &&
+                requires { static_cast<bool (M::*)(const R&) const>(&M::can_answer); }) {
+    warnings.push_back("`can_answer` is never called for `" + std::string(R::name) +
+                       "`; give that query a `static constexpr replication::Watch watch{};`");
+  }
   if constexpr (!HasSince<R> && requires { &R::since; }) {
     if (detail::is_ordinary_data<R>(&R::since)) return;
     warnings.push_back("the member `since` of the request `" + std::string(R::name) +
@@ -105,7 +129,11 @@ std::vector<std::string> near_misses_of() {
           "it in `fields()` if it is data");
     }
   }
-  (detail::add_near_misses_of_request<Requests>(warnings), ...);
+  if constexpr (!HasTimers<M> && HasTimerFunctions<M>) {
+    warnings.emplace_back(
+        "`on_timer` is never called; add a `static constexpr replication::Timers timers{};`");
+  }
+  (detail::add_near_misses_of_request<M, Requests>(warnings), ...);
   return warnings;
 }
 

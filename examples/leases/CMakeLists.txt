@@ -1,0 +1,14 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(leases LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+endif()
+
+add_executable(leases main.cpp)
+target_link_libraries(leases PRIVATE ${example_options} piccolo::replication)
+add_executable(leases_follow follow.cpp)
+target_link_libraries(leases_follow PRIVATE ${example_options} piccolo::replication)
+add_executable(leases_subscriber subscriber.cpp)
+target_link_libraries(leases_subscriber PRIVATE ${example_options} piccolo::replication piccolo::net_real)
+add_executable(leases_world world.cpp)
+target_link_libraries(leases_world PRIVATE ${example_options} piccolo::replication_world)

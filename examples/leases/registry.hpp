@@ -1,0 +1,151 @@
+#pragma once
+
+// A service registry. Its entries expire unless they are renewed, and it records every change.
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "piccolo/replication.hpp"
+
+// A service has got a new address, or has lost its entry if the address is empty.
+struct Change {
+  std::uint64_t revision = 0;
+  std::string service, address;
+  static constexpr std::array field_names{"revision", "service", "address"};
+  auto fields() { return std::tie(revision, service, address); }
+  bool operator==(const Change&) const = default;
+};
+
+// Creates or renews an entry. It is refused if another address holds the service's lease.
+struct Register {
+  static constexpr std::string_view name = "Register";
+  using Reply = bool;
+  std::string service, address;
+  piccolo::Duration lease{};
+  static constexpr std::array field_names{"service", "address", "lease"};
+  auto fields() { return std::tie(service, address, lease); }
+};
+
+// Says where the leader sends its notifications.
+struct Subscribe {
+  static constexpr std::string_view name = "Subscribe";
+  using Reply = bool;
+  std::string address;
+  static constexpr std::array field_names{"address"};
+  auto fields() { return std::tie(address); }
+};
+
+// The leader task records that the subscriber has the changes up to this revision.
+struct Notified {
+  static constexpr std::string_view name = "Notified";
+  using Reply = void;
+  std::uint64_t revision = 0;
+  static constexpr std::array field_names{"revision"};
+  auto fields() { return std::tie(revision); }
+};
+
+struct Lookup {
+  static constexpr std::string_view name = "Lookup";
+  using Reply = std::string;
+  std::string service;
+  static constexpr std::array field_names{"service"};
+  auto fields() { return std::tie(service); }
+};
+
+// A watch: it waits until there is a change after this revision.
+struct ChangesAfter {
+  static constexpr std::string_view name = "ChangesAfter";
+  static constexpr piccolo::replication::Watch watch{};
+  using Reply = std::vector<Change>;
+  std::uint64_t revision = 0;
+  static constexpr std::array field_names{"revision"};
+  auto fields() { return std::tie(revision); }
+};
+
+struct Registry {
+  static constexpr std::string_view name = "Registry";
+  using Commands = std::tuple<Register, Subscribe, Notified>;
+  using Queries = std::tuple<Lookup, ChangesAfter>;
+  using Context = piccolo::replication::Context;
+  using Duration = piccolo::Duration;
+  static constexpr std::size_t changes_max = 10'000;
+
+  struct Entry {
+    std::string address;
+    Duration deadline{};
+    auto fields() { return std::tie(address, deadline); }
+    bool operator==(const Entry&) const = default;
+  };
+
+  std::map<std::string, Entry> entries;
+  std::set<std::pair<Duration, std::string>> deadlines;  // of the entries, the earliest one first
+  std::deque<Change> changes;                            // the latest ones
+  std::uint64_t revision = 0, notified = 0;
+  std::string subscriber;
+  static constexpr std::array field_names{"entries",  "deadlines", "changes",
+                                          "revision", "notified",  "subscriber"};
+  auto fields() { return std::tie(entries, deadlines, changes, revision, notified, subscriber); }
+  bool operator==(const Registry&) const = default;
+
+  bool apply(const Register& request, const Context& context) {
+    if (request.address.empty() || request.lease <= Duration(0) ||
+        request.lease > std::chrono::days(1))
+      return false;
+    const auto [found, is_new] = entries.try_emplace(request.service, Entry{request.address});
+    Entry& entry = found->second;
+    if (entry.address != request.address) return false;
+    if (is_new) record(request.service, request.address);
+    deadlines.erase({entry.deadline, request.service});
+    entry.deadline = std::max(entry.deadline, context.elapsed + request.lease);
+    deadlines.emplace(entry.deadline, request.service);
+    return true;
+  }
+  bool apply(const Subscribe& request) {
+    if (!piccolo::HostPort::parse(request.address)) return false;
+    subscriber = request.address;
+    return true;
+  }
+  void apply(const Notified& request) {
+    notified = std::clamp(request.revision, notified, revision);
+  }
+
+  static constexpr piccolo::replication::Timers timers{};
+  std::optional<Duration> next_timer() const {
+    if (deadlines.empty()) return std::nullopt;
+    return deadlines.begin()->first;
+  }
+  void on_timer(const Context& context) {
+    while (!deadlines.empty() && deadlines.begin()->first <= context.elapsed) {
+      const std::string service = deadlines.extract(deadlines.begin()).value().second;
+      entries.erase(service);
+      record(service, "");
+    }
+  }
+
+  std::string query(const Lookup& lookup) const {
+    return entries.contains(lookup.service) ? entries.at(lookup.service).address : "";
+  }
+
+  bool can_answer(const ChangesAfter& watch) const { return revision > watch.revision; }
+  // A gap before the first change tells a client that it has fallen too far behind.
+  std::vector<Change> query(const ChangesAfter& watch) const {
+    return {std::ranges::upper_bound(changes, watch.revision, {}, &Change::revision),
+            changes.end()};
+  }
+
+ private:
+  void record(const std::string& service, const std::string& address) {
+    changes.push_back({++revision, service, address});
+    if (changes.size() > changes_max) changes.pop_front();
+  }
+};
