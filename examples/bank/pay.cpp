@@ -17,15 +17,19 @@ Task<void> pay(Env& env, std::vector<HostPort> members) {
   Scope scope(env.executor);
   scope.spawn(bank.run());  // keeps the connections open
 
-  const Transfer rent{0, 1, 250};
-  const Result<bool> paid = co_await bank.propose(rent, 5s);
+  const replication::Proposal rent(Transfer{0, 1, 250});
+  Result<bool> paid = co_await bank.submit(rent, 5s);
+  if (!paid && replication::may_have_been_executed(paid.error()))
+    paid = co_await bank.settle(rent, 30s);
+
   if (paid) {
     env.log.info("The bank has replied {}", *paid);
   } else if (replication::may_have_been_executed(paid.error())) {
-    env.log.error("Check the balance before you pay again: {}", format_error(paid.error()));
+    env.log.error("Do not pay again, as the rent may be paid: {}", format_error(paid.error()));
   } else {
     env.log.error("Nothing was paid: {}", format_error(paid.error()));
   }
+  co_await bank.close_session(1s);  // lets the group forget this client now
   scope.cancel();
   co_await scope.join();
 }
