@@ -16,13 +16,16 @@
 
 namespace piccolo::replication::detail {
 
+// g++ 12 reports an error if a template argument names a data member, so these rule that out first.
 template <class R>
-concept HasSince =
-    requires { typename std::integral_constant<bool, static_cast<std::uint32_t>(R::since) == 0>; };
+concept HasSince = !requires {
+  requires std::is_member_pointer_v<decltype(&R::since)>;
+} && requires { typename std::integral_constant<bool, static_cast<std::uint32_t>(R::since) == 0>; };
 template <class M>
-concept HasVersion = requires {
-  typename std::integral_constant<bool, static_cast<std::uint32_t>(M::version) == 0>;
-};
+concept HasVersion =
+    !requires { requires std::is_member_pointer_v<decltype(&M::version)>; } && requires {
+      typename std::integral_constant<bool, static_cast<std::uint32_t>(M::version) == 0>;
+    };
 
 template <class R>
 consteval std::uint32_t since_of() {
