@@ -2,6 +2,11 @@
 
 #include "piccolo/rpc/codec.hpp"
 
+#include <expected>
+#include <memory>
+#include <queue>
+#include <stack>
+
 #include "piccolo/rpc/detail/cbor_text.hpp"
 #include "piccolo/rpc/detail/wire.hpp"
 #include "property.hpp"
@@ -58,6 +63,72 @@ TEST_CASE("the codec writes exactly the depths that it reads") {
   CHECK(Codec<Nested>::encode(value) == deepest);
   CHECK(!Codec<std::tuple<Nested>>::decode("\x81" + deepest));
   CHECK_THROWS_AS(Codec<std::tuple<Nested>>::encode({value}), std::invalid_argument);
+}
+
+TEST_CASE("an expected has the bytes of a variant of its value and its error") {
+  using Outcome = std::expected<int, std::string>;
+  using Done = std::expected<void, int>;
+  CHECK(hex_of(Outcome(7)) == "820007");
+  CHECK(hex_of(Outcome(std::unexpect, "a")) == "82014161");
+  CHECK(hex_of(Done()) == "8200f6");
+  for (const Outcome& each : {Outcome(7), Outcome(std::unexpect, "a")})
+    CHECK((Codec<Outcome>::decode(Codec<Outcome>::encode(each)).value() == each));
+  CHECK(Codec<Done>::decode("\x82\0\xf6"s).value().has_value());
+  CHECK(Codec<Done>::decode(Codec<Done>::encode(std::unexpected(3))).value().error() == 3);
+  for (const std::string& bad : {"\x80"s, "\x81\0"s, "\x82\0"s, "\x82\2\7"s, "\x82\1\7"s,
+                                 "\x82\0\x41x"s, "\x83\0\7\7"s, "\7"s})
+    CHECK(!Codec<Outcome>::decode(bad).has_value());
+  CHECK(!Codec<Done>::decode("\x82\0\7"s).has_value());
+}
+
+struct Linked {
+  std::unique_ptr<Linked> next;
+  auto fields() { return std::tie(next); }
+};
+
+TEST_CASE("a unique_ptr has the bytes of an optional, and counts as a level") {
+  using Boxed = std::unique_ptr<int>;
+  CHECK(hex_of(Boxed()) == "80");
+  CHECK(hex_of(std::make_unique<int>(7)) == "8107");
+  CHECK(Codec<Boxed>::decode("\x80").value() == nullptr);
+  CHECK(*Codec<Boxed>::decode("\x81\7").value() == 7);
+  for (const char* const bad : {"\x81", "\x82\7\7", "\x81\x41x", "\7"})
+    CHECK(!Codec<Boxed>::decode(bad).has_value());
+  const std::string chain = std::string(21, '\x81') + "\x80";
+  CHECK(Codec<Linked>::encode(Codec<Linked>::decode(chain).value()) == chain);
+  CHECK(!Codec<Linked>::decode(std::string(999'999, '\x81') + "\x80").has_value());
+}
+
+TEST_CASE("queues and stacks have the bytes of their containers") {
+  const std::deque<int> items{1, 2, 3};
+  CHECK(hex_of(std::queue<int>(items)) == "83010203");
+  CHECK(hex_of(std::stack<int>(items)) == "83010203");
+  CHECK(Codec<std::queue<int>>::decode("\x83\1\2\3").value() == std::queue<int>(items));
+  CHECK(Codec<std::stack<int>>::decode("\x83\1\2\3").value() == std::stack<int>(items));
+  for (const char* const bad : {"\x82\1", "\x82\1\x41x", "\1", "\x9a\xff\xff\xff\xff"}) {
+    CHECK(!Codec<std::queue<int>>::decode(bad).has_value());
+    CHECK(!Codec<std::stack<int>>::decode(bad).has_value());
+    CHECK(!Codec<std::priority_queue<int>>::decode(bad).has_value());
+  }
+}
+
+TEST_CASE("a priority queue keeps the order of equal items, and repairs one that is no heap") {
+  struct ByTens {
+    bool operator()(int left, int right) const { return left / 10 < right / 10; }
+  };
+  using Heap = std::priority_queue<int, std::vector<int>, ByTens>;
+  rc::prop("heaps", [](const std::vector<std::uint8_t>& numbers) {
+    const std::vector<int> items(numbers.begin(), numbers.end());
+    Heap heap(items.begin(), items.end());
+    Heap copy = Codec<Heap>::decode(Codec<Heap>::encode(heap)).value();
+    Heap repaired = Codec<Heap>::decode(Codec<std::vector<int>>::encode(items)).value();
+    RC_ASSERT(Codec<Heap>::encode(copy) == Codec<Heap>::encode(heap));
+    RC_ASSERT(repaired.size() == heap.size());
+    for (; !heap.empty(); heap.pop(), copy.pop(), repaired.pop()) {
+      RC_ASSERT(copy.top() == heap.top());
+      RC_ASSERT(repaired.top() / 10 == heap.top() / 10);
+    }
+  });
 }
 
 TEST_CASE("any message survives its encoding, and any bytes its decoding") {
