@@ -1,4 +1,7 @@
-piccolo_test(replication_tests SOURCES group_test.cpp mistakes_test.cpp parsers_test.cpp LIBRARIES piccolo::replication_world COST 30)
+piccolo_test(replication_tests
+  SOURCES command_test.cpp group_test.cpp machine_test.cpp mistakes_test.cpp operations_test.cpp parsers_test.cpp
+    recovery_test.cpp settle_test.cpp time_test.cpp versions_test.cpp
+  LIBRARIES piccolo::replication_world piccolo::consensus COST 30)
 target_include_directories(replication_tests PRIVATE ${PROJECT_SOURCE_DIR}/service/replication/src)
 
 # Optimised as users would, because g++ 12 has miscompiled coroutines only then.

@@ -1,135 +1,16 @@
 // Scripted situations of a simulated group, which the campaigns of its world do not reach.
 
-#include <functional>
-#include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "catch.hpp"
-#include "piccolo/net_sim/world.hpp"
-#include "tally.hpp"
+#include "lab.hpp"
 
 namespace piccolo::tally {
 namespace {
 
-using namespace std::chrono_literals;
-using replication::Error;
-
-// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it replaces `apply`
-// With the same name as `Tally`, but its `apply` gives another result.
-struct Skewed : Tally {
-  std::int64_t apply(const Add& add) { return counts[add.key] += add.amount + 1; }
-};
-// NOLINTEND(bugprone-derived-method-shadowing-base-method)
-
 struct Other : Tally {
   static constexpr std::string_view name = "Other";
 };
-
-class MemberLog final : public Logger {
- public:
-  MemberLog() : Logger(LogLevel::info) {}
-  std::string text;
-
- private:
-  void write(LogLevel /*level*/, std::string_view line) override { text.append(line).append("\n"); }
-};
-
-class Lab {
- public:
-  struct Node {
-    std::function<Task<Result<void>>(Env&, Node&)> run;
-    replication::MemberOptions options;
-    std::function<replication::Status()> status;
-    MemberLog log;
-    Result<void> outcome;
-  };
-
-  explicit Lab(std::size_t count) : nodes(count) {
-    std::vector<HostPort> members;
-    for (std::size_t node = 0; node < count; ++node) {
-      members.emplace_back("n" + std::to_string(node + 1), 7001);
-      clients_.emplace_back(members.back().host, 7000);
-    }
-    for (std::size_t node = 0; node < count; ++node) {
-      nodes[node].options = {.address = members[node], .client_port = 7000, .members = members};
-      world.add_process(world.add_host(members[node].host), members[node].host,
-                        [this, node](Env& env) { return serve(env, nodes[node]); });
-    }
-    client_ = world.add_process(world.add_host("client"), "client",
-                                [this](Env& env) { return script_(env); });
-  }
-  ~Lab() { world.end_programs(); }
-  Lab(const Lab&) = delete;
-  Lab& operator=(const Lab&) = delete;
-
-  template <class M>
-  void start(ProcessId node) {
-    stop(node);
-    nodes[node].run = &run_member<M>;
-    world.start(node);
-    pass(3s);
-  }
-  void stop(ProcessId node) {
-    if (!world.running(node)) return;
-    world.stop(node);
-    pass(1s);
-    REQUIRE(!world.running(node));
-  }
-  void pass(Duration time) { REQUIRE(world.run_until(world.now() + time)); }
-
-  // Each call has a new client. It returns the reply, or the name of the error.
-  std::string send(const std::string& name, const std::string& body, std::uint32_t since = 1,
-                   std::string_view application = "Tally") {
-    Result<std::string> reply;
-    script_ = [&](Env& env) { return ask(env, application, name, since, body, reply); };
-    world.start(client_);
-    while (world.running(client_)) pass(10ms);
-    return reply ? replication::detail::text_of(*reply, nullptr) : error_name(reply.error());
-  }
-  template <class R>
-  std::string send(const R& request) {
-    return send(std::string(R::name), rpc::Codec<R>::encode(request),
-                replication::detail::since_of<R>());
-  }
-
-  std::vector<Node> nodes;
-  World world{1, WorldOptions()};
-
- private:
-  template <class M>
-  static Task<Result<void>> run_member(Env& env, Node& node) {
-    replication::Member<M> member(env, node.options);
-    node.status = [&member] { return member.status(); };
-    CHECK(member.state() == nullptr);
-    co_return co_await member.run();
-  }
-  static Task<void> serve(Env& env, Node& node) {
-    Env logged{env.executor, env.network, env.storage,  env.clock,  env.random,
-               node.log,     env.probes,  env.failures, env.workers};
-    Task<Result<void>> running = node.run(logged, node);
-    node.outcome = co_await std::move(running);
-  }
-  Task<void> ask(Env& env, std::string_view application, const std::string& name,
-                 std::uint32_t since, const std::string& body, Result<std::string>& reply) {
-    replication::ClientBase client(env, application, clients_);
-    Scope scope(env.executor);
-    scope.spawn(client.run());
-    const bool is_query = name == "Get" || name == "Sum";
-    Task<Result<std::string>> exchange = is_query ? client.read_encoded(name, since, body, 5s)
-                                                  : client.propose_encoded(name, since, body, 5s);
-    reply = co_await std::move(exchange);
-    scope.cancel();
-    co_await scope.join();
-  }
-
-  std::vector<HostPort> clients_;
-  ProcessId client_ = 0;
-  Program script_;
-};
-
-std::string words(Error error) { return error_name(error); }
 
 template <class... Fields>
 std::string encoded(const Fields&... fields) {

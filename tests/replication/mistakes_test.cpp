@@ -2,6 +2,7 @@
 
 #include <ctime>
 #include <string>
+#include <vector>
 
 #include "catch.hpp"
 #include "piccolo/replication/world.hpp"
@@ -21,7 +22,8 @@ enum class Flaw : std::uint8_t {
   exception,
   early_field,
   other_reply,
-  no_since
+  no_since,
+  other_answer
 };
 Flaw flaw = Flaw::global_counter;
 
@@ -58,6 +60,10 @@ struct Flawed : Tally {
     return Tally::apply(add) + (flaw == Flaw::other_reply && context.version == 1 ? 1 : 0);
   }
   void apply(const Negate& /*command*/) {}
+  std::int64_t query(const Get& get) const {
+    return Tally::query(get) + (flaw == Flaw::other_answer ? 1 : 0);
+  }
+  void upgrade() { extra = -1; }  // it lacks its parameter, so it is never called
 };
 
 // Its snapshot has no view of its own, although commands go on meanwhile.
@@ -171,6 +177,61 @@ TEST_CASE("a version that cannot take over from the old one is found") {
   expect_failure(
       replication::upgrade_world<Tally, Recounted>(&adds<Tally>, &adds<Recounted>, anything),
       {failed, "cannot read a snapshot of version 1"});
+}
+
+TEST_CASE("a query that has another reply in the new version is found") {
+  expect_failure(
+      flawed_upgrade(Flaw::other_answer),
+      {"failed `upgrade keeps the state`", "the query `Get", "in version 1 of Tally, but"});
+}
+
+TEST_CASE("a near miss is a warning, and no failure") {
+  const sim::CheckResult result =
+      sim::check(flawed_world(Flaw::no_since), 2, {"--jobs", "1", "--shard", "none"});
+  INFO(result.report());
+  CHECK(result);
+  CHECK(result.report().contains("the member `upgrade` is never called"));
+}
+
+Task<void> add_on_its_own(Env& env, std::vector<HostPort> members,
+                          const replication::ClientOptions* options, int* served) {
+  replication::Client<Tally2> client(env, members, *options);
+  Scope scope(env.executor);
+  scope.spawn(client.run());
+  const Add add{"own", 1};
+  const Get get{"own"};
+  const Result<std::int64_t> added = co_await client.propose(add, std::chrono::seconds(5));
+  const Result<std::int64_t> read = co_await client.read(get, std::chrono::seconds(5));
+  if (added && read) ++*served;
+  scope.cancel();
+  co_await scope.join();
+}
+
+TEST_CASE("the world serves a client of the user's own, with and without TLS") {
+  sim::WorldDescription world = replication::world<Tally2>(&all_requests, &wrong_sum);
+  world.build = [group = world.build](sim::Simulation& sim) {
+    group(sim);
+    int& served = sim.keep<int>(0);
+    const auto& options = sim.keep<replication::ClientOptions>(replication::client_options_of(sim));
+    sim.add_client("mine", [&served, &options, members = replication::members_of(sim)](Env& env) {
+      return add_on_its_own(env, members, &options, &served);
+    });
+    sim.require_in_some_run("the client was never served", [&served] { return served > 0; });
+  };
+  CHECK(sim::check(world, 6, {"--jobs", "1", "--shard", "none"}));
+  CHECK(sim::check(world, 2, {"--tls", "1", "--faults", "none", "--jobs", "1", "--shard", "none"}));
+}
+
+TEST_CASE("a correct state machine passes the old format, restores and a divergence") {
+  const auto world = replication::world<Tally2>(&all_requests, &wrong_sum);
+  for (const char* const drill : {"--old-format", "--restores", "--divergence"}) {
+    CAPTURE(drill);
+    CHECK(sim::check(world, test::sanitized ? 3 : 10,
+                     {drill, "1", "--nodes", "3", "--administrators", "1", "--shard", "none"}));
+  }
+  const auto upgrade =
+      replication::upgrade_world<Tally, Tally2>(&adds<Tally>, &all_requests, &wrong_sum);
+  CHECK(sim::check(upgrade, test::sanitized ? 3 : 10, {"--old-format", "1", "--shard", "none"}));
 }
 
 TEST_CASE("a workload without commands is no pass") {

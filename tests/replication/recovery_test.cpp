@@ -1,0 +1,202 @@
+// Disasters: a group is restored from a backup, or its members have different states.
+
+#include <memory>
+#include <span>
+#include <string>
+
+#include "lab.hpp"
+#include "member/restore.hpp"
+
+namespace piccolo::tally {
+namespace {
+
+Task<Result<void>> restore_here(Env& env, std::string address, std::string backup,
+                                bool keeps_numbering) {
+  using namespace replication::detail;
+  const Result<void> created = co_await env.storage.create_folder("snapshots");
+  if (!created) co_return created;
+  Result<File> file =
+      co_await env.storage.open(store::ServerFiles::backup_path, OpenMode::create_new);
+  if (!file) co_return failure(file.error());
+  const Result<void> written = co_await file->write_at(0, std::as_bytes(std::span(backup)));
+  if (!written) co_return written;
+  State state(std::make_shared<const MachineType>(MachineOf<Bench>::type()));
+  std::uint64_t last_index = 0;
+  Task<std::string> restoring =
+      restore_backup(env, "Tally", address, keeps_numbering, &state, &last_index);
+  const std::string complaint = co_await std::move(restoring);
+  CHECK(complaint == "");
+  co_return Result<void>();
+}
+
+// Leaves n1 stopped, as the only member of a new group.
+void restore(Lab& lab, const std::string& backup, bool keeps_numbering = false) {
+  lab.wipe(0);
+  Lab::Node& first = lab.nodes[0];
+  first.options.members = {first.options.address};
+  first.run = [&](Env& env, Lab::Node& node) {
+    return restore_here(env, node.options.address.to_string(), backup, keeps_numbering);
+  };
+  lab.world.start(0);
+  lab.pass(1s);
+  REQUIRE(!lab.world.running(0));
+  REQUIRE(words(first.outcome) == "done");
+}
+
+std::uint64_t next_index(Lab& lab) { return Caller<>(lab).propose(Now{}).value().index; }
+
+TEST_CASE("each restore makes the index jump, but not the count of commands") {
+  for (const std::uint32_t format : {old_format, replication::detail::newest_format}) {
+    Lab lab(1);
+    lab.start<Bench>(0, format);
+    CHECK(lab.send(Add{"a", 5}) == "5");
+    std::string backup = Caller<>(lab).backup().value();
+    std::uint64_t commands = 1;
+    std::uint64_t highest = next_index(lab);
+    CHECK(highest == 2);
+    for (int round = 0; round < 4; ++round) {
+      CAPTURE(format, round);
+      restore(lab, backup);
+      lab.start<Bench>(0);
+      CHECK(lab.status(0).format == 2);
+      CHECK(lab.status(0).commands == commands);
+      CHECK(lab.metrics(0).contains("\nreplication_commands_total " + std::to_string(commands) +
+                                    "\n"));
+      const std::uint64_t first = next_index(lab);
+      CHECK(first > highest + 1000);
+      // The last two rounds use a backup of a restored group.
+      if (round == 1) backup = Caller<>(lab).backup().value();
+      if (round == 1) ++commands;
+      lab.start<Bench>(0);
+      highest = next_index(lab);
+      CHECK(highest == first + 1);
+      CHECK(lab.send(Get{"a"}) == "5");
+    }
+  }
+}
+
+TEST_CASE("a restore of an old backup only suits an old program if it keeps the numbering") {
+  Lab lab(1);
+  lab.start<Bench>(0, old_format);
+  CHECK(next_index(lab) == 1);
+  const std::string backup = Caller<>(lab).backup().value();
+  CHECK(next_index(lab) == 2);
+  restore(lab, backup, true);
+  lab.start<Bench>(0, old_format);
+  CHECK(next_index(lab) == 2);
+  restore(lab, backup);
+  lab.start<Bench>(0, old_format);
+  CHECK(lab.nodes[0].outcome == failure(Errc::unknown_version));
+}
+
+TEST_CASE("a running client moves to a restored group, and does not send a command again") {
+  Lab lab(1);
+  lab.start<Bench>(0);
+  Caller<> caller(lab);
+  CHECK(words(caller.propose(Add{"a", 1})) == "1");
+  const std::string backup = caller.backup().value();
+  const std::uint64_t old_group = lab.status(0).group;
+  lab.world.inject(StalledDisk{0}).heal_at(lab.world.now() + 300ms);
+  const replication::Proposal payment(Add{"sent", 1});
+  const auto& sent = caller.begin(caller.client().submit(payment, 60s));
+  lab.pass(100ms);
+  lab.world.terminate(0);
+  lab.pass(1s);
+  restore(lab, backup);
+  const auto& unsent = caller.begin(caller.client().propose(Add{"unsent", 1}, 60s));
+  lab.start<Bench>(0);
+  CHECK(lab.status(0).group != old_group);
+  CHECK(words(caller.wait(sent)) == words(Error::outcome_unknown));
+  CHECK(words(caller.wait(unsent)) == "1");
+  CHECK(words(caller.settle(payment)) == words(Error::outcome_unknown));
+  CHECK(words(caller.submit(payment, 5s)) == words(Error::outcome_unknown));
+  CHECK(words(caller.propose(Add{"a", 1})) == "2");
+  CHECK(words(caller.wait(caller.client().read(Get{"sent"}, 5s))) == "0");
+  CHECK(caller.log.count("The members now belong to the group") == 1);
+}
+
+TEST_CASE("a client stays with its group while one member still has the old id") {
+  Lab lab(3);
+  lab.start_all<Bench>();
+  Caller<> caller(lab);
+  CHECK(words(caller.propose(Add{"a", 1})) == "1");
+  const std::string backup = caller.backup().value();
+  restore(lab, backup);
+  lab.start<Bench>(0);
+  CHECK(words(caller.propose(Add{"a", 10})) == "11");
+  lab.stop(1);
+  lab.pass(3s);
+  const Result<std::int64_t> refused = caller.propose(Add{"a", 100}, 5s);
+  REQUIRE(!refused);
+  CHECK(!replication::may_have_been_executed(refused.error()));
+  CHECK(lab.status(0).commands == 1);
+  CHECK(caller.log.count("but this client stays with") == 1);
+  CHECK(caller.log.count("now belong to") == 0);
+  lab.stop(2);
+  CHECK(words(caller.propose(Add{"a", 1})) == "2");
+  CHECK(caller.log.count("now belong to") == 1);
+}
+
+// ---- divergence ----
+
+constexpr std::string_view outvoted = "its state differs from that of the majority";
+
+void keep_adding(Lab& lab) {
+  for (int round = 0; round < 12; ++round) {
+    lab.send(Add{"a", 1});
+    lab.pass(500ms);
+  }
+}
+
+TEST_CASE("a copy of a diverged leader does not outvote the correct member") {
+  Lab lab(3);
+  for (Lab::Node& node : lab.nodes) node.options.log_bytes = 256;
+  lab.start<Skewed>(0);
+  lab.start<Tally>(1);
+  lab.start<Tally>(2);
+  lab.wipe(2);
+  keep_adding(lab);
+  REQUIRE(lab.status(0).role == "leader");
+  for (int start = 0; start < 2; ++start) {
+    lab.start<Skewed>(2);
+    keep_adding(lab);
+    REQUIRE(lab.status(2).commands == lab.status(0).commands);
+    CHECK(lab.status(1).has_diverged);
+    CHECK(lab.status(1).problem == "");
+  }
+  CHECK(!lab.nodes[1].log.text.contains("start it with an empty one"));
+  CHECK(lab.nodes[1].log.text.contains("Do not delete any directory"));
+  Caller<> caller(lab);
+  CHECK(caller.backup().has_value());
+  CHECK(caller.log.text.contains("this backup may hold the wrong data"));
+}
+
+TEST_CASE("a verdict survives a restart, and ends when the state is replaced or agrees") {
+  for (const bool is_replaced : {false, true}) {
+    CAPTURE(is_replaced);
+    Lab lab(3);
+    lab.start<Tally>(0);
+    lab.start<Tally>(1);
+    lab.start<Skewed>(2);
+    CHECK(lab.send(Add{"a", 1}) == "1");
+    lab.pass(5s);
+    CHECK(lab.status(2).problem == outvoted);
+    CHECK(lab.status(0).members.at(2).problem == "has another state than the majority");
+    lab.stop(1);  // without it, there is no majority for a new verdict
+    lab.start<Skewed>(2);
+    CHECK(lab.status(2).problem == outvoted);
+    lab.start<Tally>(1);
+    if (is_replaced) lab.wipe(2);
+    lab.start<Tally>(2);
+    lab.pass(10s);
+    for (const ProcessId node : {0U, 1U, 2U}) {
+      CHECK(lab.status(node).problem == "");
+      CHECK(!lab.status(node).has_diverged);
+    }
+    CHECK(Caller<>(lab).let_lead(2).has_value());
+    CHECK(lab.send(Get{"a"}) == "1");
+  }
+}
+
+}  // namespace
+}  // namespace piccolo::tally
