@@ -117,6 +117,8 @@ class Lab {
   };
 
   explicit Lab(std::size_t count) : nodes(count) {
+    world.set_workers(4,
+                      5ms);  // slower ones would make the members compare their states less often
     std::vector<HostPort> members;
     for (std::size_t node = 0; node < count; ++node) {
       members.emplace_back("n" + std::to_string(node + 1), 7001);

@@ -55,6 +55,24 @@ TEST_CASE("the time follows the clocks of a majority, but the elapsed time does 
   CHECK(stamp_of(caller).elapsed < 10s);
 }
 
+TEST_CASE("the time stands still under a leader whose clock is behind, until another one leads") {
+  Lab lab(3);
+  lab.start_all<Bench>();
+  Caller<> caller(lab);
+  lab.world.inject(ClockStep{1, -24h});
+  lab.pass(2s);
+  CHECK(abs(lead_of(lab, caller)) < 1s);
+  REQUIRE(caller.let_lead(1));
+  const Stamp before = stamp_of(caller);
+  lab.pass(10s);
+  const Stamp after = stamp_of(caller);
+  CHECK(after.time == before.time);
+  CHECK(after.elapsed - before.elapsed > 9s);
+  CHECK(lab.nodes[1].log.text.contains("`Context::time` stands still"));
+  REQUIRE(caller.let_lead(2));
+  CHECK(abs(lead_of(lab, caller)) < 1s);
+}
+
 TEST_CASE("a group of one follows its clock, and reports the standstill after a correction") {
   Lab lab(1);
   lab.start<Bench>(0);
