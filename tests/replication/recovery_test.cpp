@@ -64,6 +64,8 @@ TEST_CASE("each restore makes the index jump, but not the count of commands") {
                                     "\n"));
       const std::uint64_t first = next_index(lab);
       CHECK(first > highest + 1000);
+      // Numbers that are ahead of the clock could repeat after the next restore.
+      if (round == 0) CHECK(first % 1000 == 1);
       // The last two rounds use a backup of a restored group.
       if (round == 1) backup = Caller<>(lab).backup().value();
       if (round == 1) ++commands;
@@ -196,6 +198,28 @@ TEST_CASE("a verdict survives a restart, and ends when the state is replaced or 
     CHECK(Caller<>(lab).let_lead(2).has_value());
     CHECK(lab.send(Get{"a"}) == "1");
   }
+}
+
+TEST_CASE("agreement on an old snapshot does not end a verdict when all members restart") {
+  Lab lab(3);
+  lab.start<Tally>(0);
+  lab.start<Tally>(1);
+  lab.start<Skewed>(2);
+  for (const ProcessId node : {0U, 1U, 2U}) {
+    Caller<> caller(lab);
+    REQUIRE(caller.let_lead(node).has_value());
+    REQUIRE(caller.backup().has_value());  // it takes a snapshot
+  }
+  REQUIRE(Caller<>(lab).let_lead(0).has_value());
+  CHECK(lab.send(Add{"a", 1}) == "1");
+  lab.pass(5s);
+  REQUIRE(lab.status(2).problem == outvoted);
+  for (const ProcessId node : {0U, 1U, 2U}) lab.stop(node);
+  lab.start<Tally>(0);
+  lab.start<Skewed>(2);
+  lab.pass(10s);
+  CHECK(lab.status(2).problem == outvoted);
+  CHECK(!lab.nodes[2].log.text.contains("agrees with that of the majority again"));
 }
 
 }  // namespace

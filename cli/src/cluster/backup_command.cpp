@@ -236,7 +236,7 @@ void add_backup_command(args::Command& app, int& exit_code) {
   const auto options = std::make_shared<BackupOptions>();
   command->add_option("-o,--output", options->file, "Backup file; an earlier backup is replaced")
       ->type_name("FILE")
-      ->default_str("required");
+      ->default_str("the first argument");
   command->add_flag("--force", options->force, "Also replace a file that is not a backup");
   add_store_options(*command, options->store, true);
   command

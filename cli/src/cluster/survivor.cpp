@@ -23,7 +23,7 @@ Result<std::string> salvage_keys(const std::string& copy, consensus::Remains& re
   RealWorld world(real);
   world.start(0, [&](Env& env) { return run_salvage(env, &salvaged, &outcome); });
   world.run();
-  remains = {salvaged.path, salvaged.last, salvaged.problem};
+  remains = {salvaged.path, salvaged.last, salvaged.problem, salvaged.is_outvoted};
   if (!outcome) return failure(outcome.error());
   return fmt::format("{} key{}", salvaged.keys, salvaged.keys == 1 ? "" : "s");
 }

@@ -209,12 +209,14 @@ void add_parameter_flags(args::Command& command, WorldFlags& flags,
       if (flags.parameters.contains(each.name)) continue;
       auto& value = flags.parameters[each.name];
       if (&world == &worlds.front()) command.help_layout().main_options.push_back("--" + each.name);
+      const bool varies = std::ranges::any_of(
+          each.drawn, [&each](std::int64_t drawn) { return drawn != each.value; });
       command
           .add_option("--" + each.name, value,
                       fmt::format("{}, {}{}", each.about, ranges_text(each, worlds),
-                                  each.drawn.empty() ? "" : "; by default, each seed chooses"))
+                                  varies ? "; by default, each seed chooses" : ""))
           ->type_name(each.kind == Parameter::Kind::time ? "TIME" : "N")
-          ->default_str(each.drawn.empty() ? value_text(each) : "random")
+          ->default_str(varies ? "random" : value_text(each))
           ->group("World parameters");
     }
   }

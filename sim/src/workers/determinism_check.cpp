@@ -96,8 +96,8 @@ constexpr std::string_view usual_causes =
     "variable; the order of pointers or of an unordered container";
 
 void add_violation(RunResult& run, std::string detail) {
-  // The world's own check of determinism names the user's function, which this one cannot.
-  if (run.violation && run.violation->invariant.ends_with(" is deterministic")) return;
+  // The replication world's own check names the user's function, which this one cannot.
+  if (run.violation && run.violation->invariant == "apply is deterministic") return;
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);
   detail += fmt::format("\n{}", usual_causes);
   run.violation = violation_of(Failure::Origin::determinism_check, "deterministic",

@@ -21,7 +21,8 @@ DigestCheck::DigestCheck(const Parts& parts, const Membership& membership)
       links_(parts.links),
       machine_(parts.machine),
       membership_(membership),
-      standing_(parts.files.standing()) {
+      standing_(parts.files.standing()),
+      acquittal_from_(standing_.is_outvoted ? parts.raft.log().last_index() : 0) {
   if (standing_.is_outvoted)
     env_.log.warn(
         "The data of this member has differed from that of the majority. It does not "
@@ -132,8 +133,10 @@ bool DigestCheck::has_majority_against() const {
 bool DigestCheck::has_majority_for() const {
   const raft::Configuration& members = raft_.configuration();
   std::size_t agreeing = members.has_voter(raft_.self()) ? 1 : 0;
-  for (const raft::ServerId server : members_with(Verdict::same)) {
-    if (members.has_voter(server)) ++agreeing;
+  for (const auto& [server, other] : others_) {
+    if (other.verdict == Verdict::same && other.compared >= acquittal_from_ &&
+        members.has_voter(server))
+      ++agreeing;
   }
   return agreeing >= members.majority();
 }

@@ -66,6 +66,7 @@ Task<Result<void>> salvage(Env& env, std::string application, Salvager* machine,
   result->problem = files.problem();
   if (!stored) co_return failure(stored.error());
   result->last = stored->log.last();
+  result->is_outvoted = files.standing().is_outvoted;
   if (result->last.index == 0) co_return failure(std::errc::no_message_available);
   Result<void> done = co_await load_remains(&files, machine, &result->problem);
   if (done) done = apply_remains(*stored, *machine, result->problem);

@@ -142,7 +142,9 @@ Result<raft::Vote> VoteFile::decode(std::span<const std::byte> file) {
 Task<Result<raft::Vote>> VoteFile::inspect() {
   const Result<std::vector<std::byte>> content = co_await read_whole_file(storage_, path_);
   if (!content) co_return failure(content.error());
-  co_return decode(*content);
+  const Result<raft::Vote> vote = decode(*content);
+  if (vote) standing_ = standing_in(*content);
+  co_return vote;
 }
 
 Task<Result<void>> VoteFile::create() {

@@ -105,6 +105,11 @@ SurvivorBackup::SurvivorBackup(const fs::path& directory, const std::string& scr
       "If several members are left, use the one with the highest term, and then the highest "
       "entry.\n",
       name, *data, remains.last.index, remains.last.term, capital, terms.changes.substr(1));
+  if (remains.is_outvoted) {
+    report_ +=
+        "Warning: this member's data has differed from that of the majority. Use the directory of "
+        "another member, if you can.\n";
+  }
   if (remains.problem.empty()) return;
   report_ += fmt::format("The log is damaged, and all later {} are lost ({}).\n", terms.changes,
                          remains.problem);

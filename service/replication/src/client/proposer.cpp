@@ -46,9 +46,9 @@ class Proposer::Submission {
 };
 
 void Proposer::adopt(ProposalState& proposal) {
-  PICCOLO_ASSERT(proposal.owner == nullptr || proposal.owner == this,
+  PICCOLO_ASSERT(!proposal.owner || proposal.owner == identity_,
                  "a `Proposal` was used with two clients");
-  if (std::exchange(proposal.owner, this) == nullptr) proposal.request.application = application_;
+  if (!std::exchange(proposal.owner, identity_)) proposal.request.application = application_;
 }
 
 Task<Result<void>> Proposer::open_session(TimePoint end) {

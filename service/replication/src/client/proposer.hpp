@@ -15,13 +15,11 @@
 
 namespace piccolo::replication::detail {
 
-class Proposer;
-
 struct ProposalState {
   Propose request;
-  bool can_be_settled = false;  // it outlives its `submit`
-  const Proposer* owner = nullptr;
-  std::optional<OpenCommand> open;  // from the first attempt until the outcome is known
+  bool can_be_settled = false;        // it outlives its `submit`
+  std::shared_ptr<const void> owner;  // the client's `identity_`
+  std::optional<OpenCommand> open;    // from the first attempt until the outcome is known
   bool is_being_submitted = false;
   bool is_being_settled = false;
   std::optional<Result<std::string>> outcome;  // final
@@ -55,6 +53,8 @@ class Proposer {
   Env& env_;
   const std::string application_;
   Router& router_;
+  // Unlike the address of this object, it is not used again while a proposal exists.
+  const std::shared_ptr<const void> identity_ = std::make_shared<char>();
   std::shared_ptr<ClientSession> session_;  // for new commands
   Mutex opening_;
   std::vector<std::shared_ptr<ClientSession>> unreleased_;

@@ -251,7 +251,8 @@ void Arguments::check_tls() {
     throw UsageError("a certificate has two files; give both --cert and --key");
   if ((has("cacert") || has("tls") || has("administrators")) && !has("cert"))
     throw UsageError(
-        "TLS needs --cert and --key, or --identity NAME, because both sides show a certificate");
+        "TLS needs --identity NAME too, because both sides show a certificate; or give --cert and "
+        "--key");
 }
 
 const std::string& Arguments::text(std::string_view option) const {

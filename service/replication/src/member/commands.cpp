@@ -69,9 +69,7 @@ std::optional<Answer> Replica::refusal_of(std::string_view name, bool is_query,
 }
 
 std::optional<Answer> Replica::refusal_of(const LoggedCommand& command, std::uint32_t& since) {
-  if (!command.name.empty()) return refusal_of(command.name, false, since, command.body);
-  if (command.body != settle_body && command.body != release_body && command.body != close_body)
-    return Answer(Kind::refused, Error::unknown_request);
+  if (!command.is_control()) return refusal_of(command.name, false, since, command.body);
   since = 1;
   if (driver_.format_to_write() > first_format) return std::nullopt;
   return Answer(Kind::refused, Error::not_upgraded);
@@ -91,7 +89,7 @@ Task<Result<Answer>> Replica::propose(Propose& request) {
   const std::shared_ptr<Batch> batch = collected_.back();
   const std::size_t place = batch->commands.size();
   if (command.session != 0) batch->needs.data = std::max(batch->needs.data, request.since);
-  if (command.session != 0 && command.name.empty()) batch->needs.format = first_format + 1;
+  if (command.session != 0 && command.is_control()) batch->needs.format = first_format + 1;
   batch->commands.push_back(command.session == 0 ? LoggedCommand() : std::move(command));
   const std::size_t bytes = sizeof command + batch->commands.back().body.size();
   batch->bytes += bytes;

@@ -27,7 +27,9 @@ std::uint64_t jump_ahead(std::string& slice, WallTime now) {
       head.index_base != 0 &&
       consensus::can_follow_clock(head.last_index(), milliseconds_of(head.time),
                                   milliseconds_of(now));
-  head.index_base = follows_clock ? clock : consensus::jumped_fence(head.last_index(), clock);
+  const std::uint64_t target =
+      follows_clock ? clock : consensus::jumped_fence(head.last_index(), clock);
+  head.index_base += target - head.last_index();
   head.format = newest_format;
   slice = rpc::Codec<SnapshotHead>::encode(head);
   return head.last_index();

@@ -19,7 +19,7 @@ std::string_view Replica::problem() const {
     return "it is waiting for all members to start, or to be added";
   if (raft.leader() == 0) return "it has no leader";
   if (!raft.configuration().has_voter(raft.self())) return "it does not vote yet";
-  if (driver_.health().is_behind()) return "it is still loading, receiving or applying commands";
+  if (driver_.health().is_behind()) return "it is still loading or applying commands";
   return driver_.health().can_write() ? "" : "its disk is full";
 }
 

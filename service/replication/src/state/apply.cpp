@@ -113,7 +113,7 @@ CommandOutcome State::execute(const LoggedCommand& command, const Entry& entry) 
   sessions_.release(*session, command.first_open);
   const auto saved = session->replies.find(command.number);
   if (saved != session->replies.end()) return {std::nullopt, saved->second};
-  if (command.name.empty() && head_.format > first_format) return control(*session, command);
+  if (command.is_control() && head_.format > first_format) return control(*session, command);
   if (session->abandoned.contains(command.number)) return {Error::not_executed, {}};
   std::string reply = run_command(command, entry);
   return {std::nullopt, sessions_.save_reply(*session, command.number, std::move(reply))};

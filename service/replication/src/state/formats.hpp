@@ -19,7 +19,7 @@ namespace piccolo::replication::detail {
 
 inline constexpr std::uint32_t first_format = 1;
 
-// From format 2 on, a command without a name is about its session, and has one of these bodies.
+// From format 2 on, a command without a name and with one of these bodies is about its session.
 inline constexpr std::string_view settle_body = "settle";    // the command with this number
 inline constexpr std::string_view release_body = "release";  // the replies below `first_open`
 inline constexpr std::string_view close_body = "close";
@@ -32,6 +32,10 @@ struct LoggedCommand {
   std::string name;
   std::string body;
   auto fields() { return std::tie(session, number, first_open, name, body); }
+
+  bool is_control() const noexcept {
+    return name.empty() && (body == settle_body || body == release_body || body == close_body);
+  }
 };
 
 // The beginning of an entry. It can be decoded without the rest.

@@ -17,9 +17,9 @@ class SalvagedKeys final : public consensus::Salvager {
 
   Result<void> restore(std::string_view slice) override { return keyspace_.restore(slice); }
   std::string apply(std::string_view entry) override {
-    std::string unknown = unknown_in_command_entry(entry, newest_data_version);
-    if (unknown.empty()) keyspace_.execute(entry);
-    return unknown;
+    std::string problem = unknown_in_command_entry(entry, newest_data_version);
+    if (problem.empty()) keyspace_.execute(entry);
+    return problem;
   }
   void begin_snapshot() override { keyspace_.begin_snapshot(); }
   bool next_slice(std::string& slice) override { return keyspace_.next_slice(slice); }
@@ -39,6 +39,7 @@ Task<Result<void>> salvage(Env& env, Salvaged* result) {
   result->path = std::move(remains.path);
   result->last = remains.last;
   result->keys = keys.size();
+  result->is_outvoted = remains.is_outvoted;
   result->problem = std::move(remains.problem);
   co_return done;
 }

@@ -9,7 +9,9 @@
 //       ...
 //     }
 //   }
-//   int main(int argc, char** argv) { return replication::run_main<Registry>(argc, argv, &notify);
+//
+//   int main(int argc, char** argv) {
+//     return replication::run_main<Registry>(argc, argv, &notify);
 //   }
 
 #include <cstdint>

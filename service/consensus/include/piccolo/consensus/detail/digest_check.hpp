@@ -82,6 +82,8 @@ class DigestCheck {
   std::deque<Digest> recent_;  // of consecutive entries
   std::map<raft::ServerId, Other> others_;
   store::VoteFile::Standing standing_;
+  // After a restart, the members replay entries from before the divergence, on which they agree.
+  const raft::Index acquittal_from_;
   bool is_being_replaced_ = false;
   std::optional<raft::Index> current_from_;  // the first digest that is about the loaded data
   std::uint64_t doubts_ = 0;

@@ -34,6 +34,7 @@ struct Remains {
   // What was damaged or not understood. After a success, it is the place at which the log was cut
   // off, or empty.
   std::string problem;
+  bool is_outvoted = false;  // the majority had other data
 };
 
 // Changes the directory of the process, so give it a copy. Applies all entries of the log, because

@@ -23,12 +23,16 @@ struct Makeup {
 template <class T, int Depth = 24>
 consteval Makeup makeup_of();
 
+// Clang repeats each call of a function, and would reach its limit of steps for a recursive type.
+template <class T, int Depth>
+inline constexpr Makeup known_makeup = detail::makeup_of<std::remove_cvref_t<T>, Depth>();
+
 template <int Depth, template <class...> class List, class... Parts>
 consteval Makeup makeup_of_parts(std::type_identity<List<Parts...>>) {
-  return {(detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().has_hash_table || ...),
-          (detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().is_deep || ...),
+  return {(known_makeup<Parts, Depth>.has_hash_table || ...),
+          (known_makeup<Parts, Depth>.is_deep || ...),
           rpc::detail::is_a<List<Parts...>, std::tuple> ||
-              (detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().has_struct || ...)};
+              (known_makeup<Parts, Depth>.has_struct || ...)};
 }
 
 template <class T, int Depth>
