@@ -10,6 +10,7 @@
 #include "command/commands.hpp"
 #include "command/group_status.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/consensus/detail/offline.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_real/real_world.hpp"
@@ -119,6 +120,7 @@ Task<void> ClientCommand::change_members(ClientBase& client) const {
 
 Task<void> ClientCommand::backup(ClientBase& client) const {
   const std::string& path = arguments_.text("output");
+  consensus::require_outside_of_members(path, "--output");
   os::FileReplacement file(path, {.mode = 0600});
   std::uint64_t bytes = 0;
   const auto write = [&](std::string_view part) {

@@ -147,6 +147,7 @@ int backup_directory_command(const Arguments& arguments, const MachineType& type
   const std::string& path = arguments.text("output");
   const std::string& directory = arguments.text("directory");
   consensus::require_outside(path, directory, "--output", terms_for(type.name));
+  consensus::require_outside_of_members(path, "--output");
   os::FileReplacement file(path, {.mode = 0600});
   const std::string scratch =
       file.is_direct() ? (fs::temp_directory_path() / "copy-").string() : path + ".copy-";
