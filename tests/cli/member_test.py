@@ -40,6 +40,21 @@ class Member(StoreTest):
         log = (self.folder / "second.log").read_text(encoding="utf-8")
         self.assertEqual(log.count("This node was removed"), 1, log)
 
+    def test_the_words_of_a_replicated_service(self):
+        _, first, first_client = self.start_node()
+        second = free_ports(2)
+        self.join("second", second, first)
+        member, to = f"127.0.0.1:{second}", ["--to", f"127.0.0.1:{first_client},127.0.0.1:{second + 1}"]
+        for command, result in [("add-member", "is a member"), ("transfer-leadership", "is the leader"),
+                                ("remove-member", "is no longer a member")]:
+            done = piccolo(command, *to, member, "--timeout", "60s")
+            self.assertEqual(done.code, 0, done)
+            self.assertIn(f"{member} {result}", done.out)
+        for timeout in ("500ms", "25h", "0", "soon"):
+            self.refuse(["add-member", member, *to, "--timeout", timeout], "--timeout", "from 1 to 86400")
+        for words in (["--to", "host"], ["--to"], ["--identity"]):
+            self.refuse(["status", *words], f"{words[0]}: ")
+
     def test_a_node_that_is_not_a_member(self):
         _, first, first_client = self.start_node()
         second = free_ports(2)

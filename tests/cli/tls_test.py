@@ -116,6 +116,18 @@ class Nodes(TlsTest):
 
         self.wait_until(is_refused_as_member, "a client is refused as a member")
 
+    def test_the_options_of_a_replicated_service(self):
+        (port,) = self.start_store(1, self.certs("127.0.0.1") + "client_certificates = true\n")
+        node, identity = f"127.0.0.1:{port}", ["--identity", str(self.file("client-app"))]
+        self.wait_for_status("leader", "--to", node, *identity)
+        self.succeed("backup", str(self.folder / "first"), "--to", node, *identity)
+        self.file("ca.crt").rename(self.file("moved.crt"))
+        self.succeed("backup", str(self.folder / "second"), node, *identity, "--ca", str(self.file("moved.crt")))
+        for name in ("first", "second"):
+            self.assertTrue((self.folder / name).read_bytes().startswith(b"piccolo snap"))
+        self.refuse(["backup", node, *identity], "--output is required")
+        self.refuse(["status", node, *identity, "--key", "other.key"], "--identity", "--key")
+
     def test_a_close_with_unread_input_loses_no_reply(self):
         (port,) = self.start_store(1, self.certs("127.0.0.1"))
         value = "v" * 100_000

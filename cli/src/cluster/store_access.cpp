@@ -81,6 +81,8 @@ StoreOptions in_own_words(StoreOptions options) {
   options.nodes.insert(options.nodes.end(), options.more_nodes.begin(), options.more_nodes.end());
   options.more_nodes.clear();
   if (!options.identity) return options;
+  if (options.certificate || options.key)
+    throw sim::UsageError("--identity stands for --cert and --key; give either it or those two");
   std::string name = *std::exchange(options.identity, std::nullopt);
   if (name.ends_with(".crt") || name.ends_with(".key")) name.resize(name.size() - 4);
   options.certificate = name + ".crt";
@@ -143,15 +145,15 @@ void add_store_options(args::Command& command, StoreOptions& options, bool may_b
   add_file("--key", options.key, "Private key of the client certificate");
   // These are the words of a replicated service.
   command.add_old_option("--ca", "--cacert");
+  // The help omits this group too. An option without a group would have no name in errors.
+  const std::string unlisted = command.get_option("--ca")->get_group();
   command.add_option("--to", options.more_nodes, "")
+      ->type_name("HOST:PORT")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(check_peer)
-      ->group("");
-  command.add_option("--identity", options.identity, "")
-      ->excludes(command.get_option("--cert"))
-      ->excludes(command.get_option("--key"))
-      ->group("");
+      ->group(unlisted);
+  command.add_option("--identity", options.identity, "")->type_name("NAME")->group(unlisted);
 }
 
 }  // namespace piccolo::cli
