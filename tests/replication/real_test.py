@@ -1,121 +1,42 @@
 """Real members of a replicated service, and their command line: real_test.py BIN [ROUNDS]"""
 
+import json
 import os
 import re
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tarfile
-import tempfile
-import threading
 import unittest
 import urllib.error
-import urllib.request
 from pathlib import Path
 
-BIN = Path(sys.argv.pop(1)).resolve()
+from real_group import BIN, Group
+
 ROUNDS = int(sys.argv.pop(1)) if sys.argv[1:2] and sys.argv[1].isdigit() else 1
 SAMPLES = Path(__file__).resolve().parents[1] / "compat"
-
-
-class Group(unittest.TestCase):
-    tls = False
-
-    def setUp(self):
-        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.address, self.client, self.http = ({name: self.reserve_port() for name in "abcd"} for _ in range(3))
-        self.members, self.nodes = ["a"], {}
-
-    def reserve_port(self):
-        """Bound, but not listening: no other test gets the port, and a member can listen there."""
-        holder = self.enterContext(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        holder.bind(("127.0.0.1", 0))
-        return f"127.0.0.1:{holder.getsockname()[1]}"
-
-    def serve_words(self, name):
-        return ["serve", "--directory", name, "--address", self.address[name], "--client-port", self.client[name].split(":")[1],
-                "--members", ",".join(self.address[each] for each in self.members), "--metrics", self.http[name],
-                "--leader-timeout", "300ms", "--log-bytes", "20KiB", *["--identity", "tls/member-127.0.0.1"] * self.tls]
-
-    def spawn(self, *words, **options):
-        process = self.enterContext(subprocess.Popen([BIN / "tally_node", *words], cwd=self.directory, text=True, **options))
-        self.addCleanup(process.kill)
-        return process
-
-    def start(self, name, version="1"):
-        with open(self.directory / f"{name}.log", "a") as log:
-            self.nodes[name] = self.spawn(version, *self.serve_words(name), stderr=log)
-
-    def stop(self, name, how=signal.SIGTERM):
-        self.nodes[name].send_signal(how)
-        self.assertEqual(self.nodes[name].wait(), 0 if how == signal.SIGTERM else -how)
-
-    def run_program(self, *words, version="2"):
-        return subprocess.run([BIN / "tally_node", version, *words], cwd=self.directory, text=True,
-                              capture_output=True, check=False)
-
-    def ask(self, command, *words, code=0, timeout="60s"):
-        done = self.run_program(command, "--to", ",".join(self.client[each] for each in self.members), "--timeout", timeout,
-                                *["--identity", "tls/client-app"] * self.tls, *words)
-        if code is not None:
-            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
-        return done.stdout.strip() if code in (0, None) else done.stderr
-
-    def until_ready(self, pattern=""):
-        """Returns the leader."""
-        while True:
-            for name in self.members:
-                self.assertIsNone(self.nodes[name].poll(), (self.directory / f"{name}.log").read_text())
-            lines = self.ask("status", code=None).splitlines()
-            leaders = [name for name, line in zip(self.members, lines) if ", leader," in line]
-            if len(leaders) == 1 and all(line.endswith(", ready") and pattern in line for line in lines):
-                return leaders[0]
-
-    def page(self, name, path):
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{self.http[name]}{path}") as page:
-            return page.read().decode()
-
-    def files(self, name):
-        return {path: path.read_bytes() for path in (self.directory / name).rglob("*") if path.is_file()}
 
 
 class UnderLoad(Group):
     tls = True
 
-    def follow_load(self):
-        for line in self.load.stdout:
-            with self.progress:
-                self.lines.append(line)
-                self.progress.notify()
-        with self.progress:
-            self.has_ended = True
-            self.progress.notify()
-
-    def see_progress(self):
-        with self.progress:
-            wanted = len(self.lines) + 2
-            self.progress.wait_for(lambda: len(self.lines) >= wanted or self.has_ended)
-            self.assertFalse(self.has_ended, self.lines[-1:])
-
     def disturb(self, version):
         leader = self.until_ready()
         self.stop(leader, signal.SIGKILL)
-        self.see_progress()
+        self.load.see_progress()
         self.start(leader, version)
 
         leader = self.until_ready()
         self.nodes[leader].send_signal(signal.SIGSTOP)
-        self.see_progress()
+        self.load.see_progress()
         self.nodes[leader].send_signal(signal.SIGCONT)
 
         leader = self.until_ready()
         self.stop(leader, signal.SIGKILL)
         shutil.rmtree(self.directory / leader)
         self.start(leader, version)
-        self.see_progress()
+        self.load.see_progress()
 
         old = self.until_ready()
         [new] = set("abcd") - set(self.members)
@@ -126,24 +47,20 @@ class UnderLoad(Group):
         self.members.remove(old)
         self.stop(old)
         shutil.rmtree(self.directory / old)
-        self.see_progress()
+        self.load.see_progress()
 
         self.until_ready()
         for name in self.members:
             self.stop(name, signal.SIGKILL)
         for name in self.members:
             self.start(name, version)
-        self.see_progress()
+        self.load.see_progress()
 
     def test_no_command_is_lost_or_repeated(self):
-        subprocess.run([BIN / "piccolo", "certs", "127.0.0.1", "-o", "tls"], cwd=self.directory, check=True, capture_output=True)
         self.members = list("abc")
         for name in self.members:
             self.start(name)
-        self.load = self.spawn("load", *self.client.values(), stdout=subprocess.PIPE)
-        self.lines, self.has_ended, self.progress = [], False, threading.Condition()
-        reader = threading.Thread(target=self.follow_load, daemon=True)
-        reader.start()
+        self.load = self.start_load()
         for _ in range(ROUNDS):
             self.disturb("1")
 
@@ -152,20 +69,19 @@ class UnderLoad(Group):
             self.assertIn("upgrade all members first", self.ask("call", "Clear", "x", code=1))
             self.stop(name)
             self.start(name, "2")
-            self.see_progress()
-        self.until_ready("version 2 of 2")
+            self.load.see_progress()
+        self.until_ready(version=2)
         self.assertEqual(self.ask("call", "Clear", "x"), "done")
         for _ in range(ROUNDS - 1):
             self.disturb("2")
         self.ask("transfer-leadership", self.address[self.members[0]])
 
         self.ask("call", "Add", "stop", "1")
-        reader.join()
-        self.assertEqual(self.load.wait(), 0, self.lines[-1])
-        self.assertEqual(f"total {int(self.ask('call', 'Sum')) - 1}\n", self.lines[-1])
-        print(self.lines[-1].strip(), "commands")
+        total = self.load.total()
+        self.assertEqual(int(self.ask("call", "Sum")), total + 1)
+        print("total", total, "commands")
         for name in "abcd":
-            self.assertNotRegex((self.directory / f"{name}.log").read_text(), "diverged|Repairing")
+            self.assertNotRegex(self.log(name), "diverged|Repairing")
         self.tls = False
         self.assertIn("no leader answered", self.ask("call", "--log-level", "off", "Get", "x", code=1, timeout="200ms"))
 
@@ -237,6 +153,27 @@ class OneMember(Group):
                                  ["7", "-2", "5"])
                 self.stop(name)
 
+    def test_values_of_a_call(self):
+        self.start("a", "tokens")
+        for words, reply in [(['say "hi" \\o/'], r'"say \"hi\" \\o/"'), (["--", "-h"], '"-h"'), (["--", "--help"], '"--help"'),
+                             (["--", "--"], '"--"'), ([""], '""')]:
+            self.assertEqual(self.ask("call", "Echo", *words, version="tokens"), reply)
+        self.assertIn("put `--` before the values", self.ask("call", "Echo", "-h", code=2, version="tokens"))
+        self.assertIn("Requests: Take, Echo", self.ask("call", "-h", version="tokens"))
+
+    def test_too_many_clients(self):
+        self.start("a", "1", "--clients-max", "3")
+        crowd = self.spawn("crowd", "3", self.client["a"], stdout=subprocess.PIPE)
+        self.assertEqual(crowd.stdout.readline(), "3 clients were served\n")
+        while "`clients_max` clients" not in self.ask("call", "Add", "x", "1", code=1, timeout="200ms"):
+            pass  # a slow member has not answered in time
+        self.assertIn("--clients-max", self.log("a"))
+        self.assertRegex(self.page("a", "/metrics"), "(?m)^replication_clients_max 3$")
+        self.ask("status")
+        self.ask("backup", "copy")
+        crowd.kill()
+        self.assertEqual(self.ask("call", "Add", "x", "1"), "1")
+
     def test_wrong_command_lines(self):
         to = ["--to", self.client["a"]]
         serve = self.serve_words("a")
@@ -244,10 +181,16 @@ class OneMember(Group):
             ([], "missing command"), (["start"], "use one of serve, status"), (["serve"], "needs --directory DIR"),
             (["status", "--to"], "--to needs a value"), (["status", "--to", "host"], "not a host with a port"),
             (["status", *to, *to], "given twice"), (["status", *to, "--directory", "a"], "has no option --directory"),
-            (["status", *to, "--timeout", "5"], "such as 500ms"), (["status", *to, "now"], "unexpected argument `now`"),
+            (["status", *to, "--timeout", "5x"], "such as 500ms"), (["status", *to, "now"], "unexpected argument `now`"),
             (["call", *to], "missing argument"), (["call", *to, "Sub"], "use one of Add KEY AMOUNT, Clear"),
             (["call", *to, "Add", "x"], "needs 2 values"), (["call", *to, "Add", "x", "1.5"], "got `1.5` as value 2"),
             (["add-member", *to, to[1]], "is a client port"),
+            (["member", "add", *to], "use `member add ADDRESS`"), (["member", "ad"], "unknown command `member ad`"),
+            (["status", *to, "--json=yes"], "takes no value"), (["status", *to, "--cert", "a.crt"], "both --cert and --key"),
+            (["status", *to, "--ca", "a", "--cacert", "a"], "given twice"), (["status", *to, "--tls"], "TLS needs"),
+            (["status", *to, "--identity", "a", "--key", "a.key"], "give either"), (["backup", to[1]], "needs --output FILE"),
+            (["backup", "copy", *to, "--directory", "a"], "not both"), ([*serve, "--administrators", "ops"], "TLS needs"),
+            ([*serve, "--clients-max", "0"], "--clients-max must be"), ([*serve, "--clients-max", "5k"], "not a whole number"),
             ([*serve, "--request-bytes-max", "1GiB"], "--request-bytes-max must be"),
             ([re.sub(f"^{self.client['a'].split(':')[1]}$", self.address["a"].split(":")[1], each) for each in serve],
              "a port of its own"),
@@ -257,6 +200,216 @@ class OneMember(Group):
             self.assertIn(error, done.stderr)
         self.assertFalse((self.directory / "a").exists())
         self.assertIn("--client-port PORT", self.run_program("serve", "--help").stdout)
+
+
+class Status(Group):
+    def assert_fails(self, text, to):
+        status = self.until_status(lambda status: any(text in problem for problem in status["problems"]), to=to)
+        self.assertFalse(status["healthy"])
+        self.ask("status", code=1, to=to)
+        return status
+
+    def test_a_follower_reports_on_the_whole_group(self):
+        self.members = list("abc")
+        for name, members in zip("abc", ("abc", "bca", "cab")):  # the order does not matter
+            self.start(name, members=members)
+        self.ask("call", "Add", "x", "1")
+        leader = self.until_ready(commands=1, format=2)
+        follower, dead = set(self.members) - {leader}
+        status = self.until_status(lambda status: status["healthy"], to=[follower])
+        [row] = status["members"]
+        self.assertIn(status["leader"], self.address.values())
+        self.assertEqual([status["problems"], status["held_back"], status["group"]], [[], None, row["group"]])
+        self.assertEqual([row[key] for key in ("clients", "address", "version", "newest_version", "newest_format", "problem")],
+                         [self.client[follower], self.address[follower], 1, 1, 2, None])
+        self.stop(dead, signal.SIGKILL)
+        self.assert_fails(f"cannot reach the member {self.address[dead]}", to=[follower])
+        [row] = json.loads(self.ask("status", "--json", code=None, to=[dead], timeout="100ms"))["members"]
+        self.assertFalse(row["ready"])
+        self.assertRegex(row["problem"], "^no answer")
+
+    def test_separate_groups(self):
+        self.members = list("ab")
+        for name in self.members:
+            self.start(name, members=[name])
+        self.assert_fails("belong to different groups", to=self.members)
+
+    def test_a_list_of_members_that_could_found_a_second_group(self):
+        self.start("a")
+        self.members = list("ab")
+        self.start("b")
+        self.ask("member add", self.address["b"], to=["a"])
+        self.assert_fails(f"{self.address['a']} lists only 1 of 2 members", to=["b"])
+        self.stop("a")
+        self.start("a")
+        self.until_status(lambda status: status["healthy"])
+
+    def test_held_versions(self):
+        self.start("a")
+        self.ask("call", "Add", "x", "1")
+        self.stop("a")
+        self.start("a", "2", "--hold-versions")
+        self.assertEqual(self.ask("call", "Add", "x", "1"), "2")
+        self.ask("call", "Clear", "x", code=1)
+        self.until_ready(version=1, newest_version=2)
+        self.assertIn(f"not upgraded because {self.address['a']} runs with --hold-versions", self.ask("status"))
+        self.stop("a")
+        self.start("a", "1")
+        self.assertEqual(self.ask("call", "Add", "x", "1"), "3")
+        self.stop("a")
+        self.start("a", "2")
+        self.until_ready(version=2)
+
+
+class Access(Group):
+    tls = True
+
+    def test_the_words_of_the_store_and_those_of_the_first_release(self):
+        self.members = list("ab")
+        for name in self.members:
+            self.start(name)
+        a, b = self.client["a"], self.client["b"]
+        pair = ["--tls", "--cacert", "tls/ca.crt", "--cert", "tls/client-app.crt", "--key", "tls/client-app.key",
+                "--timeout", "60"]
+        identity = ["--ca", "tls/ca.crt", "--identity", "tls/client-app.crt", "--timeout", "60s"]
+        for options, to, (show, lead, remove, add, backup) in [
+            (pair, [a, b], ["member list", "member lead", "member remove", "member add", "backup -o"]),
+            (identity, ["--to", f"{a}, {b}"], ["status", "transfer-leadership", "remove-member", "add-member", "backup"]),
+        ]:
+            self.until_ready()
+            self.assertIn(f"{b}: member {self.address['b']}", self.expect(None, *show.split(), *to, *options))
+            for command, output in (lead, "is the leader"), (remove, "is no longer a member"), (add, "is a voting member"):
+                self.assertIn(output, self.expect(0, *command.split(), self.address["b"], *to, *options))
+                if command == remove:
+                    self.stop("b")
+                    shutil.rmtree(self.directory / "b")
+                    self.start("b")
+            self.assertIn("bytes to copy", self.expect(0, *backup.split(), "copy", *to, *options))
+
+    def test_administrators(self):
+        self.make_certificates("--client", "ops")
+        self.start("a", "1", "--administrators", "nobody,ops")
+        self.assertEqual(self.ask("call", "Add", "x", "1"), "1")
+        self.until_ready()
+        for command, word in [("backup", "copy"), ("member add", self.address["b"]), ("member remove", self.address["a"]),
+                              ("member lead", self.address["a"])]:
+            self.assertIn("only the leader's `administrators`", self.ask(command, word, code=1))
+        self.assertFalse((self.directory / "copy").exists())
+        self.assertIn("its certificate is for `app`", self.log("a"))
+        self.expect(0, "backup", "copy", self.client["a"], "--identity", "tls/client-ops")
+
+
+class Recovery(Group):
+    def take(self, name):
+        return int(self.ask("call", "Take", to=[name], version="tokens"))
+
+    def restore(self, source, name, *options, code=0, version="tokens"):
+        return self.expect(code, "restore", source, "--directory", name, "--address", self.address[name], *options,
+                           version=version)
+
+    def test_tokens_jump_unless_the_numbering_is_kept(self):
+        self.start("a", "tokens")
+        self.assertEqual(self.take("a"), 1)
+        self.ask("backup", "copy", version="tokens")
+        self.assertEqual(self.take("a"), 2)
+        self.assertIn("has jumped", self.restore("copy", "b"))
+        self.assertIn("continues after 1", self.restore("copy", "c", "--keep-numbering"))
+        for name in "bc":
+            self.start(name, "tokens", members=[name])
+        jumped = self.take("b")
+        self.assertGreater(jumped, 2 ** 32)
+        self.assertEqual([self.take("b"), self.take("c")], [jumped + 1, 2])
+        self.assertIn(", 3 commands,", self.ask("status", to=["b"], version="tokens"))
+        self.assertRegex(self.page("b", "/metrics"), "(?m)^replication_commands_total 3$")
+
+    def test_a_backup_of_format_1(self):
+        with tarfile.open(SAMPLES / "0.6.0/samples/tally.tar.xz") as archive:
+            archive.extractall(self.directory)
+        self.assertIn("has format 1", self.restore("a", "c", "--keep-numbering", version="2"))
+        shutil.rmtree(self.directory / "a")
+        self.assertIn("needs format 2", self.restore("backup", "a", version="2"))
+        self.assertIn("has format 1", self.restore("backup", "b", "--keep-numbering", version="2"))
+        for name, expected in ("a", 2), ("b", 1):
+            self.members = [name]
+            self.start(name, "2", "--hold-versions")
+            self.assertEqual(self.ask("call", "Add", "early", "1"), "8")
+            self.assertRegex(self.page(name, "/metrics"), f"(?m)^replication_format {expected}$")
+
+    def test_a_survivor(self):
+        self.members = list("ab")
+        for name in self.members:
+            self.start(name)
+        self.ask("call", "Add", "x", "7")
+        self.until_ready(commands=1)
+        self.stop("b", signal.SIGKILL)
+        self.assertIn("is in use", self.expect(2, "backup", "copy", "--directory", "a"))
+        self.assertIn("is in use", self.restore("a", "c", code=2, version="1"))
+        self.stop("a", signal.SIGKILL)
+        self.assertIn("use --directory", self.ask("backup", "copy", code=1, timeout="100ms"))
+        before = self.files("a")
+        for words, error in [
+            (["2", "backup", "a/copy", "--directory", "a"], "must not change"),
+            (["2", "restore", "a", "--directory", "a/new", "--address", self.address["c"]], "must not change"),
+            (["2", "restore", "a", "--directory", "b", "--address", self.address["c"]], "is not empty"),
+            (["2", "backup", "copy", "--directory", "missing"], "use the --directory of a member"),
+            (["2", "backup", "copy", "--directory", "c"], "holds no group data"),
+            (["tokens", "backup", "copy", "--directory", "a"], "`Tally`"),
+            (["tokens", "restore", "a", "--directory", "c", "--address", self.address["c"]], "`Tally`"),
+        ]:
+            self.assertIn(error, self.expect(2, *words[1:], version=words[0]))
+        self.assertEqual(sorted(os.listdir(self.directory)), ["a", "a.log", "b", "b.log", "c"])
+
+        warning = "Commands that this member had not received are lost"
+        self.assertIn(warning, self.restore("a", "c", version="1"))
+        self.assertIn(warning, self.expect(0, "backup", "-o", "copy", "--directory", "a"))
+        self.assertEqual(os.stat(self.directory / "copy").st_mode & 0o77, 0)
+        self.restore("copy", "d", version="1")
+        self.assertEqual(self.files("a"), before)
+        for name in "cd":
+            self.start(name, members=[name])
+            self.assertEqual(self.ask("call", "Add", "x", "1", to=[name]), "8")
+
+    def test_data_that_a_member_has_moved_aside(self):
+        self.members = list("ab")
+        for name in self.members:
+            self.start(name)
+        self.ask("call", "Add", "x", "7")
+        self.ask("call", "Add", "the damaged command", "1")
+        self.ask("call", "Add", "x", "100")
+        self.until_ready(commands=3)
+        for name in self.members:
+            self.stop(name)
+        for path, content in self.files("a/log").items():
+            path.write_bytes(content.replace(b"the damaged command", b"THE DAMAGED COMMAND"))
+        self.start("a")
+        self.until_status(lambda status: "repairing" in status["members"][0]["problem"], to=["a"])
+        self.stop("a")
+        self.assertIn("use `a/damaged`", self.restore("a", "c", code=2, version="1"))
+        self.assertIn("all later commands are lost", self.restore("a/damaged", "c", version="1"))
+        self.assertIn("all later commands are lost", self.expect(0, "backup", "copy", "--directory", "a/damaged"))
+        self.restore("copy", "d", version="1")
+        for name in "cd":
+            self.start(name, members=[name])
+            self.assertEqual(self.ask("call", "Get", "x", to=[name]), "7")
+
+    def test_a_backup_replaces_no_file_of_a_member(self):
+        self.start("a")
+        self.ask("call", "Add", "x", "1")
+        for path in "a/vote", "a/snapshots/copy":
+            self.assertIn("must not change", self.ask("backup", path, code=2))
+            self.assertIn("must not change", self.expect(2, "backup", path, "--directory", "a/log"))
+
+    def test_a_crash_in_apply(self):
+        self.start("a", "tokens")
+        self.assertEqual(self.take("a"), 1)
+        (self.directory / "bug").touch()
+        client = self.spawn("tokens", "call", "Take", "--to", self.client["a"], "--timeout", "600s",
+                            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.assertNotEqual(self.nodes["a"].wait(), 0)
+        self.assertRegex(self.log("a"), r"crashed with signal 11 in `apply\(Take\)`, at entry \d+ of the log")
+        (self.directory / "bug").unlink()
+        self.start("a", "tokens")
+        self.assertEqual(client.communicate()[0], "2\n")
 
 
 unittest.main()
