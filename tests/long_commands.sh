@@ -56,6 +56,8 @@ test_benchmarks() { build_preset benchmarks; }
 test_replication() {
     build_tests replication
     python3 -B tests/replication/real_test.py build/release/bin 5
+    tests/upgrade/build_tally a9fb6d2e build/release/tally-0.6.0
+    python3 -B tests/replication/long_test.py build/release/bin build/release/tally-0.6.0/tally_node
     build/release/bin/bank_world sim --seeds 1..20000 --shard none
 }
 

@@ -1,0 +1,150 @@
+"""The real members of `./dev test-long replication`: long_test.py BIN OLD_TALLY
+
+OLD_TALLY is the tally_node of Piccolo 0.6.0, which tests/upgrade/build_tally builds."""
+
+import resource
+import shutil
+import signal
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from real_group import Group
+
+OLD = Path(sys.argv.pop(1)).resolve()
+
+
+class RollingUpgrade(Group):
+    tls = True
+
+    def see_progress(self):
+        for load in self.loads:
+            load.see_progress()
+
+    def kill_leader(self):
+        """It comes back with the same command line."""
+        name = self.until_ready()
+        self.stop(name, signal.SIGKILL)
+        self.see_progress()
+        self.start_again(name)
+
+    def start_again(self, name):
+        program, *words = self.nodes[name].args
+        with open(self.directory / f"{name}.log", "a") as log:
+            self.nodes[name] = self.spawn(*words, program=program, stderr=log)
+
+    def lose_disk(self, name):
+        """The member then gets a snapshot from the leader."""
+        self.until_ready()
+        self.stop(name, signal.SIGKILL)
+        shutil.rmtree(self.directory / name)
+        self.start_again(name)
+        self.see_progress()
+
+    def replace(self, name, how, *words, **program):
+        """The replaced member leads once, and is killed as the leader."""
+        self.until_ready()
+        self.stop(name, how)
+        self.start(name, *words, **program)
+        self.until_ready()
+        self.ask("member lead", self.address[name])
+        self.see_progress()
+        self.kill_leader()
+
+    def assert_not_upgraded(self, why):
+        self.until_ready(version=1, format=1)
+        self.until_status(lambda status: why in (status["held_back"] or ""))
+
+    def upgrade(self, version):
+        self.members = list("abc")
+        for name in self.members:
+            self.start(name, program=OLD)
+        self.loads = [self.start_load(OLD), self.start_load()]
+        self.see_progress()
+        self.kill_leader()
+
+        # Members of 0.6.0 hold the group back, and exchange snapshots with the new program.
+        self.replace("a", signal.SIGKILL, version)
+        for leader, follower in "ab", "ba":
+            self.until_ready()
+            self.ask("member lead", self.address[leader])
+            self.lose_disk(follower)
+        self.until_ready(version=1, format=1)
+
+        for name, how in zip("abc", (signal.SIGTERM, signal.SIGKILL, signal.SIGTERM)):
+            self.replace(name, how, version, "--hold-versions")
+        self.assert_not_upgraded("runs with --hold-versions")
+        self.ask("backup", "held")
+        self.expect(0, "restore", "held", "--directory", "d", "--address", self.address["d"], version="1", program=OLD)
+
+        for name in self.members:  # the way back
+            self.replace(name, signal.SIGKILL, "1", program=OLD)
+        self.until_ready(version=1, format=1)
+
+        for name in self.members:
+            self.replace(name, signal.SIGTERM, version)
+        self.until_ready(version=int(version), format=2)
+        self.lose_disk("a")
+        self.until_status(lambda status: status["healthy"])
+        self.ask("call", "Add", "stop", "1", program=OLD)
+        totals = [load.total() for load in self.loads]
+        for name in self.members:  # each answers from its own data
+            self.until_ready(commands=sum(totals) + 1)
+            self.ask("member lead", self.address[name])
+            for total, key in zip(totals, ("task", "counter")):
+                self.assertEqual(sum(int(self.ask("call", "Get", f"{key} {task}")) for task in range(16)), total)
+            self.assertNotRegex(self.log(name), "diverged|differs|Repairing")
+        print(f"to version {version}: {totals[0]} commands of old clients, and {totals[1]} of new ones")
+        self.assert_old_program_is_refused(version)
+
+    def assert_old_program_is_refused(self, version):
+        self.stop("c")
+        before = self.files("c")
+        print(self.expect(1, *self.serve_words("c"), version=version, program=OLD).splitlines()[-1])
+        self.assertEqual(self.files("c"), before)
+
+        shutil.rmtree(self.directory / "c")  # it does not get the state from the others either
+        self.start("c", version, program=OLD)
+        status = self.until_status(lambda status: any("knows only" in each for each in status["problems"]))
+        print(*status["problems"])
+        self.assertEqual(self.ask("call", "Add", "stop", "1"), "2")
+        [row] = self.until_status(lambda status: True, to=["c"])["members"]
+        self.assertEqual([row["ready"], row["commands"]], [False, 0])
+
+    def test_only_the_library(self):
+        self.upgrade("1")
+
+    def test_the_state_machine_too(self):
+        self.upgrade("2")
+
+
+class Crowd(Group):
+    leader_timeout = "2s"
+
+    def test_5000_clients(self):
+        self.assertGreaterEqual(resource.getrlimit(resource.RLIMIT_NOFILE)[1], 6000, "raise `ulimit -Hn`")
+        self.members = list("abc")
+        for name in self.members:
+            self.start(name, "2")
+        self.until_ready()
+        addresses = [self.client[name] for name in self.members]
+        crowds = [self.spawn("crowd", "1000", *addresses, stdout=subprocess.PIPE) for _ in range(5)]
+        for crowd in crowds:
+            self.assertEqual(crowd.stdout.readline(), "1000 clients were served\n")
+        self.until_status(lambda status: status["healthy"] and all(row["connected_clients"] >= 5000 for row in status["members"]))
+        print(self.ask("status"))
+        print(self.ask("backup", "copy"))
+
+        self.stop(self.until_ready(), signal.SIGKILL)
+        self.ask("call", "Add", "stop", "1")
+        for crowd in crowds:
+            self.assertEqual((crowd.stdout.read(), crowd.wait()), ("1000 clients were served\n", 0))
+        self.assertEqual(self.ask("call", "Get", "crowd"), "10000")
+
+        self.expect(0, "restore", "copy", "--directory", "d", "--address", self.address["d"])
+        self.start("d", "2", members=["d"])
+        self.assertEqual(self.ask("call", "Get", "crowd", to=["d"]), "5000")
+
+
+unittest.main()
