@@ -20,9 +20,10 @@
 // A service has got a new address, or has lost its entry if the address is empty.
 struct Change {
   std::uint64_t revision = 0;
+  std::uint64_t previous = 0;  // a client that has not seen this revision has fallen too far behind
   std::string service, address;
-  static constexpr std::array field_names{"revision", "service", "address"};
-  auto fields() { return std::tie(revision, service, address); }
+  static constexpr std::array field_names{"revision", "previous", "service", "address"};
+  auto fields() { return std::tie(revision, previous, service, address); }
   bool operator==(const Change&) const = default;
 };
 
@@ -104,7 +105,7 @@ struct Registry {
     const auto [found, is_new] = entries.try_emplace(request.service, Entry{request.address});
     Entry& entry = found->second;
     if (entry.address != request.address) return false;
-    if (is_new) record(request.service, request.address);
+    if (is_new) record(request.service, request.address, context);
     deadlines.erase({entry.deadline, request.service});
     entry.deadline = std::max(entry.deadline, context.elapsed + request.lease);
     deadlines.emplace(entry.deadline, request.service);
@@ -128,7 +129,7 @@ struct Registry {
     while (!deadlines.empty() && deadlines.begin()->first <= context.elapsed) {
       const std::string service = deadlines.extract(deadlines.begin()).value().second;
       entries.erase(service);
-      record(service, "");
+      record(service, "", context);
     }
   }
 
@@ -137,15 +138,16 @@ struct Registry {
   }
 
   bool can_answer(const ChangesAfter& watch) const { return revision > watch.revision; }
-  // A gap before the first change tells a client that it has fallen too far behind.
   std::vector<Change> query(const ChangesAfter& watch) const {
     return {std::ranges::upper_bound(changes, watch.revision, {}, &Change::revision),
             changes.end()};
   }
 
  private:
-  void record(const std::string& service, const std::string& address) {
-    changes.push_back({++revision, service, address});
+  // Unlike a counter, the index does not repeat after a restore from a backup.
+  void record(const std::string& service, const std::string& address, const Context& context) {
+    const std::uint64_t previous = std::exchange(revision, std::max(revision + 1, context.index));
+    changes.push_back({revision, previous, service, address});
     if (changes.size() > changes_max) changes.pop_front();
   }
 };

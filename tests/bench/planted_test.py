@@ -36,7 +36,7 @@ class Places(unittest.TestCase):
 
     def test_all_bugs_of_the_replication_library_apply(self):
         bugs = read_bugs(ROOT / "bench/planted/replication.toml")
-        self.assertEqual(planted_sources(ROOT / "service/replication/src", bugs).count("planted_bug == "), 20)
+        self.assertEqual(planted_sources(ROOT / "service/replication/src", bugs).count("planted_bug == "), 30)
 
     def test_all_bugs_of_the_consensus_core_apply(self):
         bugs = read_bugs(ROOT / "tests/raft/planted.toml")

@@ -72,12 +72,15 @@ struct Read {
   std::string query;
   std::string body;
   Sender sender = {};
-  static constexpr std::array field_names{"application", "since", "query", "body", "sender"};
-  auto fields() { return std::tie(application, since, query, body, sender); }
+  bool is_watch = false;  // it is refused with `no_change`, unless the state can answer it
+  static constexpr std::array field_names{"application", "since",  "query",
+                                          "body",        "sender", "is_watch"};
+  auto fields() { return std::tie(application, since, query, body, sender, is_watch); }
 };
 
 // A `Read` of a watch. If the state cannot answer it within `wait`, the answer is `no_change`, and
-// the client asks again. So it notices a leader that has gone silent.
+// the client asks again. So it notices a leader that has gone silent. If the reply is large, the
+// poll is refused with `too_large`, and the client sends a `Read`.
 struct Poll {
   static constexpr std::string_view name = "replication.Poll";
   using Reply = Answer;

@@ -168,6 +168,7 @@ class Session final : private Connection::Owner {
   Admission::Account account_;
   StreamAccount stream_account_;
   Requests requests_;
+  std::map<std::uint64_t, Request*> long_polls_;  // there can be very many
   std::list<ServedChannel> streams_;
   std::uint64_t last_id_ = 0;
   Changes has_request_;

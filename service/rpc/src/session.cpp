@@ -165,10 +165,18 @@ bool Session::refuse_unread(const Frame& request) {
 void Session::cancel(std::uint64_t id) noexcept {
   if (Channel* const stream = connection_.channels.find(id))
     return stream->close(std::make_error_code(std::errc::operation_canceled));
-  served_.admission.caller_gave_up();
   connection_.withdraw(id);
-  const auto request = std::ranges::find(requests_, id, &Request::id);
-  if (request == requests_.end() || request->ticket.is_abandoned()) return;
+  Request* request = nullptr;
+  if (const auto poll = long_polls_.find(id); poll != long_polls_.end()) {
+    request = poll->second;
+  } else {
+    served_.admission.caller_gave_up();
+    // The ids rise, and long polls are the older requests.
+    const auto found = std::find_if(requests_.rbegin(), requests_.rend(),
+                                    [id](const Request& each) { return each.id <= id; });
+    if (found != requests_.rend() && found->id == id) request = &*found;
+  }
+  if (request == nullptr || request->ticket.is_abandoned()) return;
   request->ticket.abandon();
   if (request->fiber != nullptr) request->fiber->request_cancel();
 }
@@ -190,6 +198,7 @@ void Session::admit(const Frame& frame) {
   if (served_.admission.awaited() >= options.requests_max)
     return refuse(frame, Error::overloaded, "at `requests_max`");
   const auto request = requests_.emplace(requests_.end(), *this, frame, *method);
+  if (method->second.is_long_poll) long_polls_.emplace(frame.id, &*request);
   tasks_.spawn(execute(request, frame.timeout_ms));
 }
 
@@ -243,7 +252,8 @@ Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms
       reply = co_await request->handler(*request);
     if (reply) ticket.replied(reply->size());
     if (!reply && deadline && deadline->expired() && is_canceled(reply.error())) {
-      if (!ticket.is_abandoned()) served_.admission.caller_gave_up();
+      if (!ticket.is_abandoned() && !long_polls_.contains(request->id))
+        served_.admission.caller_gave_up();
       reply = failure(std::errc::timed_out);
     }
     if (!ticket.is_abandoned() && connection_.is_open()) {
@@ -258,6 +268,7 @@ Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms
   request->counts.add(served_.env.clock.now() - began, error);
   const std::uint64_t id = request->id;
   const std::string& name = request->name;
+  long_polls_.erase(id);
   requests_.erase(request);
   if (exception) connection_.send(error_frame(id, Error::handler_failed));
   finish_if_drained();

@@ -68,7 +68,13 @@ Task<Result<std::string>> ClientBase::Impl::watch(std::string name, std::uint32_
   detail::Poll request{application_, since, std::move(name), std::move(body)};
   detail::Attempts attempts{.era = router.era()};
   const TimePoint end = saturating_add(env_.clock.now(), timeout);
-  co_return co_await router.ask_leader(request, end, attempts);
+  for (;;) {
+    Result<std::string> reply = co_await router.ask_leader(request, end, attempts);
+    if (reply || reply.error() != Error::too_large) co_return reply;
+    detail::Read read{application_, since, request.query, request.body, {}, true};
+    reply = co_await router.ask_leader(read, end, attempts);
+    if (reply || reply.error() != Error::no_change || env_.clock.now() >= end) co_return reply;
+  }
 }
 
 Task<Result<void>> ClientBase::Impl::administer(Administer::Action action, std::string address,

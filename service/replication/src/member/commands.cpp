@@ -146,9 +146,9 @@ std::uint64_t Replica::sessions_to_keep(std::size_t commands) const {
 }
 
 std::shared_ptr<const std::string> Replica::next_entry() {
-  is_entry_wanted_ = false;
   if (collected_.empty() && next_tick() <= env_.clock.now())
     collected_.push_back(std::make_shared<Batch>());
+  is_entry_wanted_ = false;
   if (collected_.empty() || driver_.progress().is_loading) return nullptr;
   const std::optional<WallTime> time = time_.now();
   if (!time) return nullptr;  // no majority is connected, and a later step asks again

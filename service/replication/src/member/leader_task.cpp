@@ -24,7 +24,7 @@ class Replica::Tenure final : public Leadership {
   const AnyMachine& machine() const noexcept override { return state_->machine(); }
   Context context() const noexcept override { return state_->context(); }
   // Terms repeat after a restore, but the base then jumps far beyond them.
-  std::uint64_t fence() const noexcept override { return state_->index_base() + term_; }
+  std::uint64_t fence() const noexcept override { return state_->fence_base() + term_; }
   Task<Result<void>> wait_until(std::function<bool()> condition) override;
   Task<Result<std::string>> propose(std::string name, std::uint32_t since,
                                     std::string body) override;

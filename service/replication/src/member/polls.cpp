@@ -14,6 +14,9 @@ namespace {
 
 // Requests take memory of the RPC server until they are answered, and commands need some of it too.
 constexpr std::size_t watch_bytes_max = std::size_t{32} << 20U;
+// Polls bypass the server's limit on the memory of replies, and thousands can end at once. So the
+// client must ask for a larger reply with a `Read`.
+constexpr std::size_t polled_reply_bytes_max = 2048;
 
 }  // namespace
 
@@ -33,7 +36,7 @@ Task<Result<Answer>> Replica::poll(const Poll& request) {
     co_return Answer(Answer::Kind::try_again, Error::not_upgraded);
 
   std::function<bool()> condition = machine()->condition_of(query, request.body);
-  if (condition()) co_return answer_query(query, request.body);
+  if (condition()) co_return unless_large(answer_query(query, request.body));
   if (watches_.size() >= options_.watches_max ||
       watches_.bytes() + request.body.size() > watch_bytes_max) {
     env_.log.log(too_many_watches_.count(env_.clock.now()),
@@ -48,6 +51,9 @@ Task<Result<Answer>> Replica::poll(const Poll& request) {
       co_await with_timeout(env_.clock, end - env_.clock.now(), ticket.shared().answered.wait());
   if (ticket.shared().answer) co_return *ticket.shared().answer;
   if (!waited && is_canceled(waited.error())) co_return failure(waited.error());
+  // The next pass may not have come yet.
+  if (!is_busy_ && machine() != nullptr && ticket.shared().condition())
+    co_return unless_large(answer_query(query, request.body));
   Answer unchanged = answer_with({});
   unchanged.kind = Answer::Kind::try_again;
   unchanged.error = Error::no_change;
@@ -60,7 +66,7 @@ Task<void> Replica::serve_watches() {
   constexpr int pause_in_passes = 20;
   std::optional<std::uint64_t> seen;
   for (Result<void> waited; waited && !watches_.empty();) {
-    if (is_busy_ || seen == state_->changes()) {
+    if (is_busy_ || machine() == nullptr || seen == state_->changes()) {
       waited = co_await state_changed_.wait();
       continue;
     }
@@ -83,11 +89,21 @@ std::optional<Answer> Replica::answer_if_possible(const Watches::Shared& watch) 
   try {
     if (!watch.condition()) return std::nullopt;
     env_.probes.reached("watch woken");
-    return answer_with(machine()->query(watch.request, watch.body, state_->context()).value());
+    return unless_large(
+        answer_with(machine()->query(watch.request, watch.body, state_->context()).value()));
   } catch (...) {
     handle_failure(env_.failures, std::current_exception());
     return Answer(Answer::Kind::refused, Error::handler_failed);
   }
+}
+
+Answer Replica::unless_large(Answer answer) const {
+  if (answer.reply.size() <= polled_reply_bytes_max &&
+      !env_.probes.buggify("large reply of a watch"))
+    return answer;
+  Answer refusal(Answer::Kind::refused, Error::too_large);
+  refusal.group = answer.group;
+  return refusal;
 }
 
 void Replica::redirect_watches() {

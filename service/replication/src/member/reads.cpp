@@ -50,7 +50,11 @@ Task<Result<Answer>> Replica::read(const Read& request) {
   if (is_busy_ || machine() == nullptr) co_return redirect();
   if (request.since > versions_.data)
     co_return Answer(Answer::Kind::try_again, Error::not_upgraded);
-  co_return answer_query(type_->find(request.query, true).value(), request.body);
+  const std::size_t query = type_->find(request.query, true).value();
+  if (request.is_watch && type_->requests[query].is_watch &&
+      !machine()->condition_of(query, request.body)())
+    co_return Answer(Answer::Kind::refused, Error::no_change);
+  co_return answer_query(query, request.body);
 }
 
 Answer Replica::answer_query(std::size_t query, std::string_view body) {

@@ -136,6 +136,7 @@ class Replica final : private consensus::Machine {
   // polls.cpp
   Task<void> serve_watches();
   std::optional<Answer> answer_if_possible(const Watches::Shared& watch);
+  Answer unless_large(Answer answer) const;
   void redirect_watches();
 
   // ticks.cpp

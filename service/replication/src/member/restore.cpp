@@ -1,5 +1,6 @@
 #include "member/restore.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -20,16 +21,16 @@ std::int64_t milliseconds_of(WallTime time) noexcept {
 }
 
 // Edits the first slice of a backup, which has been checked. Returns the new last index.
-std::uint64_t jump_ahead(std::string& slice, WallTime now) {
+std::uint64_t jump_ahead(std::string& slice, WallTime now, bool keeps_numbering) {
   SnapshotHead head = rpc::Codec<SnapshotHead>::decode(slice).value();
+  if (keeps_numbering && head.format == first_format) return head.last_index();
   const std::uint64_t clock = consensus::fence_at(milliseconds_of(now));
+  const std::uint64_t last = std::max(head.last_index(), head.fence_base);
   const bool follows_clock =
-      head.index_base != 0 &&
-      consensus::can_follow_clock(head.last_index(), milliseconds_of(head.time),
-                                  milliseconds_of(now));
-  const std::uint64_t target =
-      follows_clock ? clock : consensus::jumped_fence(head.last_index(), clock);
-  head.index_base += target - head.last_index();
+      head.fence_base != 0 &&
+      consensus::can_follow_clock(last, milliseconds_of(head.time), milliseconds_of(now));
+  head.fence_base = follows_clock ? clock : consensus::jumped_fence(last, clock);
+  if (!keeps_numbering) head.index_base += head.fence_base - head.last_index();
   head.format = newest_format;
   slice = rpc::Codec<SnapshotHead>::encode(head);
   return head.last_index();
@@ -105,9 +106,9 @@ Task<std::string> restore_backup(Env& env, std::string application, std::string 
   const std::string complaint = co_await load_snapshot(&*reader, state);
   if (!complaint.empty()) co_return complaint;
   store::ServerFiles files(env, segment_bytes, std::move(application));
-  *last_index = state->context().index;
-  const auto edit = [&, must_jump = !keeps_numbering](std::string& slice) mutable {
-    if (std::exchange(must_jump, false)) *last_index = jump_ahead(slice, env.clock.wall_now());
+  const auto edit = [&, is_head = true](std::string& slice) mutable {
+    if (std::exchange(is_head, false))
+      *last_index = jump_ahead(slice, env.clock.wall_now(), keeps_numbering);
     return std::string();
   };
   Task<Result<void>> restoring = files.restore_edited(std::move(address), edit);

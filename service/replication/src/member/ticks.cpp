@@ -22,7 +22,10 @@ TimePoint Replica::next_tick() const {
   const std::optional<Duration> timer = state_->next_timer();
   if (!timer) return TimePoint::max();
   const Duration elapsed = state_->context().elapsed;
-  const Duration left = std::clamp(*timer, elapsed, elapsed + options_.leader_timeout) - elapsed;
+  // The first one comes soon, so that even short terms make progress.
+  const Duration longest =
+      progress.applied <= own_first_ ? options_.heartbeat : options_.leader_timeout;
+  const Duration left = std::clamp(*timer, elapsed, elapsed + longest) - elapsed;
   const consensus::SteadyClock& clock = driver_.steady_time();
   // Timers that are due within a short time share an entry.
   return std::max(clock.moment_of(clock.counted() + left), no_tick_before_);

@@ -38,9 +38,10 @@ bool State::apply(std::string_view entry, std::vector<CommandOutcome>* outcomes)
   if (!decoded || decoded->format < first_format || decoded->format > type_->format)
     throw Unreadable("a format that this release of Piccolo does not know");
   begin_entry(*decoded);
-  if (decoded->runs_timers) run_timer();
+  if (decoded->runs_timers && decoded->commands.empty()) run_timer();
   if (outcomes != nullptr) outcomes->reserve(decoded->commands.size());
   for (const LoggedCommand& command : decoded->commands) {
+    if (decoded->runs_timers) run_timer();
     CommandOutcome outcome = execute(command, *decoded);
     if (outcomes != nullptr) outcomes->push_back(std::move(outcome));
   }
@@ -75,7 +76,8 @@ void State::begin_entry(const Entry& entry) {
   }
 }
 
-// If the user's function leaves something that is due, it runs again with the next entry.
+// If the user's function leaves something that is due, it runs again with the next command or
+// entry.
 void State::run_timer() {
   if (!type_->has_timers(head_.version))
     throw Unreadable(fmt::format("timers, which this program does not have in version {} of `{}`",

@@ -82,12 +82,14 @@ struct SnapshotHead {
   Duration elapsed{};
   std::uint64_t index_base = 0;  // how far restores have moved `Context::index`
   std::uint64_t timer_runs = 0;
+  std::uint64_t fence_base = 0;  // where the last restore has made the numbers continue
   auto fields_of_format_1() {
     return std::tie(format, application, version, writer_version, time, commands, opened_sessions,
                     replies_hash, digest, is_sliced, sessions_bytes);
   }
   auto fields() {
-    return std::tuple_cat(fields_of_format_1(), std::tie(elapsed, index_base, timer_runs));
+    return std::tuple_cat(fields_of_format_1(),
+                          std::tie(elapsed, index_base, timer_runs, fence_base));
   }
 
   std::uint64_t last_index() const noexcept { return index_base + commands + timer_runs; }

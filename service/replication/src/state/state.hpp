@@ -98,7 +98,7 @@ class State {
   }
   // It rises whenever the user's state may have changed.
   std::uint64_t changes() const noexcept { return head_.last_index() + head_.version; }
-  std::uint64_t index_base() const noexcept { return head_.index_base; }
+  std::uint64_t fence_base() const noexcept { return head_.fence_base; }
   // Nothing if no timer is pending, or if this version of the group has no timers.
   std::optional<Duration> next_timer() const noexcept { return next_timer_; }
   std::uint64_t commands() const noexcept { return head_.commands; }

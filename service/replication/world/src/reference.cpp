@@ -231,6 +231,7 @@ std::array<Effect, 2> Reference::execute(const Step& step) {
   const auto before = is_timer_checked ? snapshot(*first_, subject_) : std::vector<std::string>();
   version_ = step.context.version;
   if (!step.name.empty()) context_ = step.context;
+  was_timer_ = step.is_timer;
   context_.version = version_;
   const bool has_old = old_ != nullptr && version_ <= old_->type.version;
   std::array<Effect, 2> effects;

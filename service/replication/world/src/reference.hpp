@@ -132,8 +132,9 @@ class Reference {
   std::shared_ptr<AnyMachine> first_;
   std::shared_ptr<AnyMachine> second_;
   std::shared_ptr<AnyMachine> old_copy_;
-  std::uint32_t version_ = 1;       // of the group
-  Context context_;                 // of the last step
+  std::uint32_t version_ = 1;  // of the group
+  Context context_;            // of the last step
+  bool was_timer_ = false;
   std::size_t unchecked_left_ = 0;  // steps until the state is checked again
 };
 

@@ -38,8 +38,7 @@ void Reference::check_timers_of_old() const {
                         old.version, old.name, old.timers_since));
 }
 
-// These are about the library. A timer runs at the start of an entry, and only an entry moves the
-// time.
+// These are about the library. A timer that stays due runs once before each command.
 void Reference::check_turn_of_timer(const Step& step) const {
   if (step.name.empty()) return;
   const std::optional<Duration> timer = next_timer();
@@ -48,7 +47,8 @@ void Reference::check_turn_of_timer(const Step& step) const {
     throw Mistake(timer_check,
                   fmt::format("`on_timer` is called at {}, but `next_timer` returns {}",
                               seconds_text(step.context.elapsed), timer_text(timer)));
-  if (!step.is_timer && is_due && step.context.elapsed > context_.elapsed)
+  const bool has_just_run = was_timer_ && step.context.elapsed == context_.elapsed;
+  if (!step.is_timer && is_due && !has_just_run && step.context.elapsed > Duration(0))
     throw Mistake(
         timer_check,
         fmt::format("`{}` is executed at {}, but the timer for {} has not run before it",

@@ -56,14 +56,16 @@ class Leader {
   Leader(const Leader&) = delete;
   Leader& operator=(const Leader&) = delete;
 
-  // The state can change at each `co_await`, so copy what you need across one.
+  // The state can change at each `co_await`, so copy what you need across one. Another thread may
+  // be reading it for a snapshot, so change no `mutable` member.
   const M& state() const noexcept {
     return static_cast<const detail::MachineOf<M>&>(leadership_.machine().unwrapped()).state();
   }
   // That of the last applied entry.
   Context context() const noexcept { return leadership_.context(); }
   // A number that is higher than that of every earlier leader, even before a restore. Send it
-  // along, so that a receiver can refuse a task that has been replaced.
+  // along, so that a receiver can refuse a task that has been replaced. It only repeats if a backup
+  // of format 1 is restored with `--keep-numbering`.
   std::uint64_t fence() const noexcept { return leadership_.fence(); }
 
   // Waits until `condition(state())` is true, which may be at once. It can miss a state that does

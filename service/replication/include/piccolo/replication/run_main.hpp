@@ -32,7 +32,10 @@ template <StateMachine M, class Function>
 int run_main(int argc, char** argv, Function leader_task) {
   static_assert(std::is_convertible_v<Function, LeaderTask<M>>,
                 "a leader task is a function `Task<void> (Env&, replication::Leader<M>&)`");
-  return detail::run_any_main(argc, argv, detail::type_with<M>(std::move(leader_task)));
+  LeaderTask<M> task;
+  // The condition keeps a second error from following that of the assertion.
+  if constexpr (std::is_convertible_v<Function, LeaderTask<M>>) task = std::move(leader_task);
+  return detail::run_any_main(argc, argv, detail::type_with<M>(std::move(task)));
 }
 
 }  // namespace piccolo::replication

@@ -65,7 +65,8 @@ struct Context {
 //   void on_timer(const replication::Context& context);  // handles what is due, and nothing else
 //
 // Every member calls `on_timer` at the same place in the log, before any command whose
-// `Context::elapsed` has reached `next_timer`. The rules for `apply` hold for both functions.
+// `Context::elapsed` has reached `next_timer`. The rules for `apply` hold for both functions. The
+// simulation test also calls `on_timer` while nothing is due, and it must then change nothing.
 struct Timers {
   std::uint32_t since = 1;  // the first version of the state machine that has timers
 };

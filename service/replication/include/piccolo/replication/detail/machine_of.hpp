@@ -87,14 +87,16 @@ std::optional<std::string> query_of(const M& machine, std::string_view body,
 template <class M, class Q>
 std::function<bool()> condition_for([[maybe_unused]] const M& machine,
                                     [[maybe_unused]] std::string_view body) {
-  static_assert(
-      !IsWatch<Q> || HasCondition<M, Q>,
-      "a watch needs a function `bool can_answer(const Query&) const` in the state machine");
-  if constexpr (IsWatch<Q> && HasCondition<M, Q>) {
+  if constexpr (!IsWatch<Q>) {
+    return nullptr;
+  } else if constexpr (HasCondition<M, Q>) {
     return [&machine, query = std::make_shared<const Q>(rpc::Codec<Q>::decode(body).value())] {
       return machine.can_answer(*query);
     };
   } else {
+    static_assert(
+        HasCondition<M, Q>,
+        "a watch needs a function `bool can_answer(const Query&) const` in the state machine");
     return nullptr;
   }
 }
@@ -205,11 +207,11 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     return functions.at(request - sizeof...(Commands))(state_, body);
   }
   std::optional<Duration> next_timer() const override {
-    if constexpr (HasTimers<M>) return state_.next_timer();
+    if constexpr (HasTimers<M> && HasTimerFunctions<M>) return state_.next_timer();
     return std::nullopt;
   }
   void on_timer([[maybe_unused]] const Context& context) override {
-    if constexpr (HasTimers<M>) state_.on_timer(context);
+    if constexpr (HasTimers<M> && HasTimerFunctions<M>) state_.on_timer(context);
   }
   void upgrade([[maybe_unused]] std::uint32_t version) override {
     if constexpr (HasUpgrade<M>) state_.upgrade(version);
