@@ -1,6 +1,7 @@
 piccolo_test(replication_tests
-  SOURCES command_test.cpp group_test.cpp machine_test.cpp mistakes_test.cpp operations_test.cpp parsers_test.cpp
-    recovery_test.cpp settle_test.cpp time_test.cpp versions_test.cpp
+  SOURCES command_test.cpp feature_mistakes_test.cpp group_test.cpp leader_task_test.cpp machine_test.cpp mistakes_test.cpp
+    operations_test.cpp parsers_test.cpp recovery_test.cpp settle_test.cpp time_test.cpp timers_test.cpp versions_test.cpp
+    watches_test.cpp
   LIBRARIES piccolo::replication_world piccolo::consensus COST 30)
 target_include_directories(replication_tests PRIVATE ${PROJECT_SOURCE_DIR}/service/replication/src)
 
@@ -12,13 +13,19 @@ add_test(NAME replication:real COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_
 add_test(NAME replication:misuse COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/misuse_test.py ${CMAKE_CXX_COMPILER})
 set_tests_properties(replication:real replication:misuse PROPERTIES LABELS replication TIMEOUT ${default_timeout})
 
+set(seeds 100)
+if(PICCOLO_SANITIZE)
+  set(seeds 20)
+endif()
 if(TARGET bank_world)
-  set(seeds 100)
-  if(PICCOLO_SANITIZE)
-    set(seeds 20)
-  endif()
   piccolo_command_test("replication:the bank's world" COMMAND bank_world sim --seeds 1..${seeds} --shard none
     EXIT_CODE 0 OUTPUT "all ${seeds} seeds passed")
 else()
   piccolo_left_out("replication:the bank's world" ${needs_examples})
+endif()
+if(TARGET leases_world)
+  piccolo_command_test("replication:the registry's world" COMMAND leases_world sim --seeds 1..${seeds} --shard none
+    EXIT_CODE 0 OUTPUT "all ${seeds} seeds passed")
+else()
+  piccolo_left_out("replication:the registry's world" ${needs_examples})
 endif()

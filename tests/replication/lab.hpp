@@ -3,6 +3,7 @@
 // A simulated group that a test drives step by step. The test itself is no coroutine: each function
 // lets virtual time pass until its work is done. Member N has the host N and the process N.
 
+#include <any>
 #include <functional>
 #include <memory>
 #include <string>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "catch.hpp"
+#include "piccolo/core/failure_handler.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "tally.hpp"
 
@@ -110,7 +112,10 @@ class Lab {
   struct Node {
     std::function<Task<Result<void>>(Env&, Node&)> run;
     replication::MemberOptions options;
+    std::any leader_task;  // nothing, or a `LeaderTask` of the state machine that is started
+    FailureHandler* failures = nullptr;  // without one, an exception in a task fails the test
     std::function<replication::Status()> status;
+    std::function<const void*()> state;
     std::function<void(MetricsWriter&)> write_metrics;
     MemberLog log;
     Result<void> outcome;
@@ -167,6 +172,25 @@ class Lab {
     if (!world.running(node)) FAIL("the member has ended:\n" << nodes[node].log.text);
     return nodes[node].status();
   }
+  // The member must have been started with `M` and the newest format.
+  template <class M>
+  const M& state(ProcessId node) const {
+    REQUIRE(world.running(node));
+    const void* const found = nodes[node].state();
+    REQUIRE(found != nullptr);
+    return *static_cast<const M*>(found);
+  }
+  // Waits until a member leads, and returns the first one that does.
+  ProcessId leader() {
+    for (int step = 0; step < 1000; ++step) {
+      for (ProcessId node = 0; node < nodes.size(); ++node) {
+        if (world.running(node) && status(node).role == "leader") return node;
+      }
+      pass(10ms);
+    }
+    FAIL("no member leads");
+    return 0;
+  }
   std::string metrics(ProcessId node) const {
     REQUIRE(world.running(node));
     MetricsWriter writer;
@@ -207,8 +231,12 @@ class Lab {
   }
   template <class M>
   static Task<Result<void>> run_member(Env& env, Node& node) {
-    replication::Member<M> member(env, node.options);
+    using LeaderTask = replication::LeaderTask<M>;
+    const LeaderTask task =
+        node.leader_task.has_value() ? std::any_cast<LeaderTask>(node.leader_task) : LeaderTask();
+    replication::Member<M> member(env, node.options, task);
     watch(node, member);
+    node.state = [&member] { return member.state(); };
     CHECK(member.state() == nullptr);
     co_return co_await member.run();
   }
@@ -222,6 +250,7 @@ class Lab {
   }
   static Task<void> serve(Env& env, Node& node) {
     Env logged = node.log.in(env);
+    if (node.failures != nullptr) logged.failures = node.failures;
     Task<Result<void>> running = node.run(logged, node);
     node.outcome = co_await std::move(running);
   }
