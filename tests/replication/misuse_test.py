@@ -13,6 +13,7 @@ START = """
 #include <unordered_map>
 struct Add { static constexpr std::string_view name = "Add"; using Reply = int; auto fields() { return std::tie(); } };
 struct Late : Add { static constexpr int since = 2; };
+struct Wait : Add { static constexpr piccolo::replication::Watch watch{}; };
 struct Base {
   static constexpr std::string_view name = "Base";
   using Commands = std::tuple<>;
@@ -20,7 +21,10 @@ struct Base {
   auto fields() { return std::tie(); }
 };
 struct Tree { std::vector<Tree> children; auto fields() { return std::tie(children); } };
+using piccolo::replication::Context, piccolo::replication::Timers;
+int with_task(int argc, char** argv) { return piccolo::replication::run_main<Base>(argc, argv, [](Base&) {}); }
 """
+TASK_CURE = "a leader task is a function"
 CURES = {
     "using Commands = std::tuple<Add>;": "needs a function `Reply apply(const Command&)`",
     "using Queries = std::tuple<Add>; int query(const Add&);": "needs a function `Reply query(const Query&) const`",
@@ -29,6 +33,11 @@ CURES = {
         "a `name` of its own",
     "std::map<int, std::optional<std::unordered_map<int, int>>> all; auto fields() { return std::tie(all); }":
         "an unordered container",
+    "static constexpr Timers timers{};": "with `timers`, a state machine needs",
+    "static constexpr Timers timers{2}; std::optional<piccolo::Duration> next_timer() const; void on_timer(const Context&);":
+        "the `since` of the timers",
+    "using Queries = std::tuple<Wait>; int query(const Wait&) const;": "a watch needs a function `bool can_answer",
+    "using Commands = std::tuple<Wait>; int apply(const Wait&);": "only a query can be a watch",
     "Tree tree; auto fields() { return std::tie(tree); }": None,
 }
 
@@ -42,7 +51,7 @@ class Misuse(unittest.TestCase):
         done = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"],
                               input=source, capture_output=True, text=True, check=False)
         errors = [line for line in done.stderr.splitlines() if "error:" in line]
-        cures = list(filter(None, CURES.values()))
+        cures = [*filter(None, CURES.values()), TASK_CURE]
         self.assertEqual(len(errors), len(cures), errors)
         for cure in cures:
             self.assertTrue(any(cure in each for each in errors), cure)
