@@ -58,7 +58,10 @@ test_replication() {
     python3 -B tests/replication/real_test.py build/release/bin 5
     tests/upgrade/build_tally a9fb6d2e build/release/tally-0.6.0
     python3 -B tests/replication/long_test.py build/release/bin build/release/tally-0.6.0/tally_node
+    build release --target leases leases_follow leases_subscriber leases_world member_faults
+    python3 -B tests/replication/leases_test.py build/release/bin build/release/bin/libmember_faults.so
     build/release/bin/bank_world sim --seeds 1..20000 --shard none
+    build/release/bin/leases_world sim --seeds 1..20000 --shard none
 }
 
 # The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge, and that Boost's client libraries.

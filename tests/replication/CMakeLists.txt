@@ -29,3 +29,25 @@ if(TARGET leases_world)
 else()
   piccolo_left_out("replication:the registry's world" ${needs_examples})
 endif()
+
+# The checks of `BlockingClient`, against a real member and in a function node.
+add_executable(blocking_node blocking_node.cpp)
+target_link_libraries(blocking_node PRIVATE piccolo_options fast_linker piccolo::replication piccolo::net_real)
+target_compile_options(blocking_node PRIVATE -O0)
+add_test(NAME "replication:a blocking client"
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/blocking_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties("replication:a blocking client" PROPERTIES LABELS replication TIMEOUT ${default_timeout})
+if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
+  add_executable(blocking_world blocking_world.cpp)
+  target_link_libraries(blocking_world PRIVATE piccolo_options piccolo::replication piccolo::net_real piccolo::programs)
+  target_compile_options(blocking_world PRIVATE -O0)
+  piccolo_command_test("replication:a blocking client in a function node" COMMAND blocking_world sim --seeds 1..5 --shard none
+    EXIT_CODE 0 OUTPUT "all 5 seeds passed")
+else()
+  piccolo_left_out("replication:a blocking client in a function node" ${needs_plain_x86})
+endif()
+
+# For leases_test.py, which is a part of `./dev test-long replication`.
+add_library(member_faults MODULE EXCLUDE_FROM_ALL member_faults.cpp)
+target_link_libraries(member_faults PRIVATE piccolo_options)
+set_target_properties(member_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
