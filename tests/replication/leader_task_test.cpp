@@ -1,12 +1,11 @@
 // When a leader task starts and ends, and what it can do meanwhile.
 
 #include <deque>
-#include <span>
 #include <stdexcept>
 
 #include "alarms.hpp"
 #include "lab.hpp"
-#include "member/restore.hpp"
+#include "restoring.hpp"
 
 namespace piccolo::tally {
 namespace {
@@ -77,23 +76,6 @@ Task<Result<void>> throw_until_repaired(AlarmsLeader& leader) {
   co_return Result<void>();
 }
 
-Task<Result<void>> restore_alarms(Env& env, std::string address, std::string backup) {
-  using namespace replication::detail;
-  const Result<void> created = co_await env.storage.create_folder("snapshots");
-  if (!created) co_return created;
-  Result<File> file =
-      co_await env.storage.open(store::ServerFiles::backup_path, OpenMode::create_new);
-  if (!file) co_return failure(file.error());
-  const Result<void> written = co_await file->write_at(0, std::as_bytes(std::span(backup)));
-  if (!written) co_return written;
-  State state(std::make_shared<const MachineType>(MachineOf<Alarms>::type()));
-  std::uint64_t last_index = 0;
-  Task<std::string> restoring = restore_backup(env, "Tally", address, false, &state, &last_index);
-  const std::string complaint = co_await std::move(restoring);
-  CHECK(complaint == "");
-  co_return Result<void>();
-}
-
 TEST_CASE("a leader task only starts on the leader, after it has applied its log") {
   Realm realm(3, &wait_for_deposal);
   Lab& lab = realm.lab;
@@ -145,13 +127,7 @@ TEST_CASE("the fence rises over restores, even of the same backup") {
   const std::string backup = Caller<Alarms>(lab).backup().value();
   for (int round = 0; round < 2; ++round) {
     lab.start<Alarms>(0);  // a term that the backup does not know
-    lab.wipe(0);
-    lab.nodes[0].run = [&backup](Env& env, Lab::Node& node) {
-      return restore_alarms(env, node.options.address.to_string(), backup);
-    };
-    lab.world.start(0);
-    lab.pass(1s);
-    REQUIRE(words(lab.nodes[0].outcome) == "done");
+    restore<Alarms>(lab, backup, round == 1);
     lab.start<Alarms>(0);
     CHECK(realm.reigns.back().first_count == 5);
   }

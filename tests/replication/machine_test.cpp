@@ -1,5 +1,6 @@
 // Unusual state machines: deep ones, ones with views, and ones whose optional members do not fit.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,6 +28,14 @@ struct Link {
   std::unique_ptr<Link> next;
   auto fields() { return std::tie(next); }
 };
+
+// Clang only allows so many steps for the search through its parts.
+struct Branch {
+  std::string value;
+  std::map<std::string, Branch> children;
+  auto fields() { return std::tie(value, children); }
+};
+static_assert(replication::detail::makeup_of<Branch>().is_deep);
 
 struct Lengthen {
   static constexpr std::string_view name = "Lengthen";

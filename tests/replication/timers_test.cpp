@@ -66,6 +66,10 @@ TEST_CASE("a timer that is due runs before the next command") {
   Caller<Alarms> caller(lab);
   REQUIRE(caller.propose(Arm{"a", 0s}));
   CHECK(words(caller.propose(Add{"a", 10})) == "11");
+  // Most of these commands share an entry.
+  for (int each = 0; each < 10; ++each) caller.begin(caller.client().propose(Arm{"b", 0s}, 1s));
+  lab.pass(1s);
+  CHECK(lab.send(Get{"b"}) == "10");
 }
 
 TEST_CASE("a timer survives restarts and snapshots, and does not run again after them") {

@@ -36,6 +36,40 @@ TEST_CASE("a watch is answered at once, or as soon as the state can answer it") 
   CHECK(lab.status(lab.leader()).watches == 0);
 }
 
+struct KeysAfter {
+  static constexpr std::string_view name = "KeysAfter";
+  static constexpr replication::Watch watch{};
+  using Reply = std::string;
+  std::size_t count = 0;
+  auto fields() { return std::tie(count); }
+};
+
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it replaces the queries
+struct KeyList : Tally {
+  using Queries = std::tuple<KeysAfter>;
+  bool can_answer(const KeysAfter& wanted) const { return counts.size() > wanted.count; }
+  std::string query(const KeysAfter& /*wanted*/) const {
+    ++queries;
+    return counts.rbegin()->first;
+  }
+  static inline int queries = 0;
+};
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
+
+TEST_CASE("a large reply to a watch is fetched by a read, which the server limits") {
+  Lab lab(1);
+  lab.start<KeyList>(0);
+  KeyList::queries = 0;
+  Caller<KeyList> caller(lab);
+  const auto& waiting = caller.begin(caller.client().read(KeysAfter{0}, 1min));
+  lab.pass(1s);
+  const std::string key(100'000, 'k');
+  REQUIRE(caller.propose(Add{key, 1}));
+  CHECK(caller.wait(waiting) == key);
+  CHECK(caller.wait(caller.client().read(KeysAfter{0}, 1min)) == key);
+  CHECK(KeyList::queries == 4);  // for each poll, and for each read
+}
+
 TEST_CASE("a timer answers a watch") {
   Lab lab(1);
   lab.start<Alarms>(0);

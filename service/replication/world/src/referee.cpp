@@ -343,6 +343,21 @@ bool Referee::check_state(const Copy& copy) {
   });
 }
 
+void Referee::check_view(const Copy& copy, std::uint64_t hash) {
+  judge([&] {
+    if (copy.steps == 0 || copy.steps > steps()) return;
+    const Execution& last = executions_[copy.steps - 1];
+    const std::optional<std::uint64_t> expected = last.effects[copy.is_old ? 1 : 0].state;
+    if (!expected || hash == *expected) return;
+    throw Mistake(
+        snapshot_check,
+        fmt::format(
+            "the snapshot that n{} began after `{}` has changed while it was written\n"
+            "With `applies_during_snapshot`, it must use a view that commands do not change",
+            copy.node + 1, reference_.describe(last.step)));
+  });
+}
+
 bool Referee::leads(const Copy& copy, std::uint64_t fence) {
   ++leader_tasks_;
   return judge([&] {

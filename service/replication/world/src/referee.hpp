@@ -75,6 +75,8 @@ class Referee {
   bool executed(const Copy& copy, const std::string& reply);
   // The copy's state must be that after its steps.
   bool check_state(const Copy& copy);
+  // `hash` is that of all slices of a snapshot that `copy` has begun.
+  void check_view(const Copy& copy, std::uint64_t hash);
   // The copy is about to answer this query. Afterwards, call `answered`.
   bool queries(const Copy& copy, std::uint64_t tag, std::size_t request, std::string_view body,
                const Context& context, std::optional<std::string>& expected);

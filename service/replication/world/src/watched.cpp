@@ -2,8 +2,10 @@
 
 #include <charconv>
 #include <memory>
+#include <span>
 #include <utility>
 
+#include "piccolo/core/checksum.hpp"
 #include "piccolo/replication/leader.hpp"
 
 namespace piccolo::replication::detail {
@@ -19,6 +21,17 @@ std::uint64_t take_tag(std::string_view& bytes) noexcept {
   std::from_chars(bytes.data() + tag_start.size(), bytes.data() + bytes.size(), tag);
   bytes.remove_prefix(bytes.find(':') + 1);
   return tag;
+}
+
+Slices checked_view(Referee& referee, const Copy& copy, Slices view) {
+  return [&referee, copy, view = std::move(view), hash = std::uint64_t{0}]() mutable {
+    std::string slice = view();
+    if (slice.empty())
+      referee.check_view(copy, hash);
+    else
+      hash = checksum(std::as_bytes(std::span(slice)), hash);
+    return slice;
+  };
 }
 
 // Once the run has failed, it no longer calls the user's code, whose exceptions would hide the
@@ -78,6 +91,8 @@ class Watched final : public AnyMachine {
 
   Slices snapshot(bool is_sliced) const override {
     Slices rest = check() ? machine_->snapshot(is_sliced) : [] { return std::string(); };
+    if (is_sliced && type_.applies_during_snapshot)
+      rest = checked_view(referee_, copy_, std::move(rest));
     std::string first =
         with_tag(2 * copy_.steps + (has_diverged_ ? 1 : 0), is_sliced ? "" : rest());
     return [first = std::move(first), rest = std::move(rest)]() mutable {
