@@ -166,7 +166,7 @@ void Admission::Ticket::decoded(std::size_t bytes) noexcept {
 
 void Admission::Ticket::replied(std::size_t bytes) noexcept {
   const std::size_t before = method_.reply_estimate;
-  method_.is_slow = admission_.clock_.now() - started_at_ >= start_slice;
+  method_.is_slow = !method_.only_waits && admission_.clock_.now() - started_at_ >= start_slice;
   method_.has_large_replies = bytes > small_reply_bytes;
   unsigned& score = method_.large_reply_score;
   score = method_.has_large_replies ? std::min(score + large_reply_points, score_max)

@@ -36,6 +36,7 @@ struct Method {
   TimePoint estimated_at = {};
   StreamHandler stream_handler = nullptr;  // instead of `handler`
   CallCounts* counts = nullptr;
+  bool only_waits = false;    // so it is never slow
   bool is_long_poll = false;  // its tickets never count as running
 };
 using Methods = std::map<std::string, Method, std::less<>>;

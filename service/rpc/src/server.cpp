@@ -11,8 +11,8 @@
 #include "piccolo/core/detail/peer_member.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/serve_options.hpp"
-#include "piccolo/rpc/detail/long_polls.hpp"
 #include "piccolo/rpc/detail/spare_connections.hpp"
+#include "piccolo/rpc/detail/waiting_handlers.hpp"
 #include "piccolo/rpc/metrics.hpp"
 #include "server_impl.hpp"
 
@@ -91,6 +91,10 @@ void detail::keep_spare_connections(Server& server, std::size_t regular_max,
   Served& served = Access::of(server).served;
   served.regular_max = regular_max;
   served.spare_max = spare_max;
+}
+
+void detail::treat_as_waiting(Server& server, std::string_view name) {
+  Access::of(server).served.methods.at(std::string(name)).only_waits = true;
 }
 
 void detail::treat_as_long_poll(Server& server, std::string_view name) {

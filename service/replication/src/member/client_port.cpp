@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
-#include "piccolo/rpc/detail/long_polls.hpp"
 #include "piccolo/rpc/detail/spare_connections.hpp"
+#include "piccolo/rpc/detail/waiting_handlers.hpp"
 
 namespace piccolo::replication::detail {
 namespace {
@@ -55,6 +55,7 @@ ClientPort::ClientPort(Env& env, const MemberOptions& options, rpc::Wrap wrap, R
     std::optional<Answer> refusal = refusal_for_crowd(caller, request.sender);
     return refusal ? at_once(*std::move(refusal)) : replica_.poll(request);
   });
+  rpc::detail::treat_as_waiting(server_, Propose::name);
   rpc::detail::treat_as_long_poll(server_, Poll::name);
   server_.on<Administer>([this](const Administer& request, const Caller& caller) {
     std::optional<Answer> refusal;
