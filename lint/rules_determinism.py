@@ -70,8 +70,9 @@ def check(source, headers):
 
 
 def _calls(source):
-    """Calls of C functions by name, excluding members, functions in other namespaces, and declarations."""
+    """Calls of C functions by name, excluding members, functions in other namespaces, lambdas, and declarations."""
     findings = []
+    lambdas = set(re.findall(r"\bauto\s+(\w+)\s*=\s*\[", source.code))
     for index, token in enumerate(source.tokens):
         rule = _CALLS.get(token.text)
         if not rule or source.at(index + 1) != "(":
@@ -80,7 +81,7 @@ def _calls(source):
         if before == "::":
             is_call = qualifier == "std" or not re.match(r"[\w>]", qualifier)
         else:
-            is_call = before not in (".", "->", ">", "&", "*", "co_await", "~") and (
+            is_call = token.text not in lambdas and before not in (".", "->", ">", "&", "*", "co_await", "~") and (
                 before in _BEFORE_A_CALL or not re.match(r"[A-Za-z_]", before)
             )
         if is_call:

@@ -19,6 +19,7 @@ enum class Slip : std::uint8_t {
   idle_timer,
   kept_deadline,
   fickle_condition,
+  passing_condition,
   unsaved_condition
 };
 Slip slip = Slip::hidden_deadline;
@@ -48,9 +49,18 @@ struct SloppyAlarms : Alarms {
   }
   bool can_answer(const AtLeast& wanted) const {
     if (slip == Slip::fickle_condition) return toggle = !toggle;
+    if (slip == Slip::passing_condition) return query(wanted) == wanted.count;
     if (slip != Slip::unsaved_condition) return Alarms::can_answer(wanted);
     return unsaved_counts.contains(wanted.key) && unsaved_counts.at(wanted.key) >= wanted.count;
   }
+};
+
+struct Glimpse : AtLeast {
+  static constexpr replication::Watch watch{.may_miss = true};
+};
+
+struct GlimpsedAlarms : SloppyAlarms {
+  using Queries = std::tuple<Get, Glimpse>;
 };
 
 // Its timers lack `since`.
@@ -86,6 +96,18 @@ void expect_report(const sim::WorldDescription& world,
 sim::WorldDescription sloppy_world(Slip chosen) {
   slip = chosen;
   return replication::world<SloppyAlarms>(&alarm_requests<SloppyAlarms>, any_alarms);
+}
+
+sim::WorldDescription glimpsed_world(Slip chosen) {
+  slip = chosen;
+  const auto workload = [](Draws& draws,
+                           const GlimpsedAlarms& latest) -> replication::Request<GlimpsedAlarms> {
+    const std::string key = any_key(draws);
+    if (draws.chance(1, 4)) return Glimpse{{key, latest.query(Get{key}) + 1}};
+    if (draws.chance(1, 4)) return Arm{key, std::chrono::milliseconds(100)};
+    return Add{key, 1};
+  };
+  return replication::world<GlimpsedAlarms>(workload, any_alarms);
 }
 
 using AlarmsTask = Task<void> (*)(Env&, replication::Leader<Alarms>&);
@@ -153,11 +175,17 @@ TEST_CASE("new timers without their since are found") {
 }
 
 TEST_CASE("a can_answer that depends on more than the saved state is found") {
-  expect_report(sloppy_world(Slip::fickle_condition),
+  expect_report(glimpsed_world(Slip::fickle_condition),
                 {"failed `watches`", "`AtLeast", "although `can_answer` is false"});
   expect_report(sloppy_world(Slip::unsaved_condition),
                 {"failed `watches are answered`", "`AtLeast", "is still waiting"},
                 liveness_exit_code);
+}
+
+TEST_CASE("a can_answer that becomes false again is found, unless the watch may miss a state") {
+  expect_report(sloppy_world(Slip::passing_condition),
+                {"failed `watches`", "`AtLeast", "is false again", "may_miss"});
+  CHECK(sim::check(glimpsed_world(Slip::passing_condition), 4, {"--jobs", "1", "--shard", "none"}));
 }
 
 TEST_CASE("a leader task that does not end when it is canceled is found") {

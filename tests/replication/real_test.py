@@ -369,6 +369,15 @@ class Recovery(Group):
             self.start(name, members=[name])
             self.assertEqual(self.ask("call", "Add", "x", "1", to=[name]), "8")
 
+        with open(self.directory / "a/vote", "r+b") as vote:
+            vote.seek(2048)
+            vote.write(b"data: own, wrong")
+            vote.flush()
+            outvoted = "has differed from that of the majority"
+            self.assertIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a"))
+            vote.truncate(112)  # as after a crash in the first start
+        self.assertNotIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a"))
+
     def test_data_that_a_member_has_moved_aside(self):
         self.members = list("ab")
         for name in self.members:

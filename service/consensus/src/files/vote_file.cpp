@@ -113,6 +113,7 @@ Result<FoundVote> latest_vote_in(std::span<const std::byte> file) {
 
 VoteFile::Standing standing_in(std::span<const std::byte> file) noexcept {
   const std::string_view text(reinterpret_cast<const char*>(file.data()), file.size());
+  if (text.size() < standing_place) return {};
   for (unsigned flags = 0; flags < standing_texts.size(); ++flags) {
     if (text.substr(standing_place).starts_with(standing_texts.at(flags)))
       return {(flags & 1U) != 0, (flags & 2U) != 0};

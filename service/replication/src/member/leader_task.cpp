@@ -49,6 +49,9 @@ Task<void> Replica::Tenure::run() {
     try {
       Task<void> task = replica_.type_->leader_task(env, *this);
       co_await std::move(task);
+      const Fiber* const fiber = co_await this_fiber();
+      if (lasts() && !fiber->cancel_requested())
+        env.log.info("The leader task has returned, and only runs again after the next election");
       co_return;
     } catch (...) {
       handle_failure(env.failures, std::current_exception());

@@ -28,7 +28,8 @@ struct ClientPlan {
   std::size_t watches = 0;  // that are waiting
 };
 
-// Submits a command, which it sometimes cancels, and settles it if the outcome is unknown.
+// Submits a command, which it sometimes cancels, and submits it again or settles it if the outcome
+// is unknown.
 Task<Result<std::string>> submit_and_settle(Env& env, ClientBase* client, const Stage* stage,
                                             const Referee::Call* call, Duration timeout,
                                             Draws* draws) {
@@ -41,6 +42,10 @@ Task<Result<std::string>> submit_and_settle(Env& env, ClientBase* client, const 
   Task<Result<std::string>> submitting = client->submit_encoded(proposal, timeout);
   Result<std::string> reply =
       co_await with_timeout(env.clock, canceled_after, std::move(submitting));
+  if (!reply && reply.error() == Error::outcome_unknown && draws->chance(1, 2)) {
+    const Duration again = draws->between(Duration(1), stage->group.request_time());
+    reply = co_await client->submit_encoded(proposal, again);
+  }
   for (int tries = 0; tries < 2 && !reply && may_have_been_executed(reply.error()); ++tries) {
     if (is_canceled(reply.error())) break;
     reply = co_await client->settle_encoded(proposal, stage->group.request_time());

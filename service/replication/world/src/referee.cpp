@@ -64,9 +64,19 @@ bool Referee::begin() {
 // The conditions of the world read the results, and must not run the user's code themselves.
 void Referee::review_state() {
   next_timer_ = reference_.next_timer();
-  for (auto& [tag, watch] : waiting_)
-    watch.is_answerable = version() >= subject_.type.requests[watch.request].since &&
-                          reference_.can_answer(watch.request, watch.body);
+  for (auto& [tag, watch] : waiting_) {
+    const RequestType& type = subject_.type.requests[watch.request];
+    const bool is_answerable =
+        version() >= type.since && reference_.can_answer(watch.request, watch.body);
+    if (!std::exchange(watch.is_answerable, is_answerable) || is_answerable || type.may_miss)
+      continue;
+    throw Mistake(watch_check,
+                  fmt::format("`can_answer` was true for `{}`, but is false again, so that watch "
+                              "can miss the change\n"
+                              "Keep it true, for example by comparing revisions with `>`. If the "
+                              "clients can bear this, declare `watch{{.may_miss = true}}`",
+                              reference_.describe_query(false, watch.request, watch.body)));
+  }
 }
 
 void Referee::count(std::string_view check) { sim_.evaluated(check, 1, sim_.healed() ? 0 : 1); }
@@ -82,6 +92,7 @@ void Referee::restored(std::size_t steps) {
   times_.restored();
   executions_.resize(steps);
   last_context_ = {};
+  for (auto& [tag, watch] : waiting_) watch.is_answerable = false;
   judge([this] {
     reference_.begin();
     for (const Execution& each : executions_) {

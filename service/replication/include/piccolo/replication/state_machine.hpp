@@ -76,8 +76,12 @@ struct Timers {
 //   static constexpr replication::Watch watch{};
 //   bool can_answer(const ChangesAfter& query) const;  // in the state machine; keep it cheap
 //
-// The leader does not ask after every command, so `can_answer` should stay true once it is.
-struct Watch {};
+// The leader does not ask after every command, so `can_answer` must stay true once it is.
+struct Watch {
+  // Set it if `can_answer` may become false again, and the clients can bear to miss such a state.
+  // Otherwise the simulation test reports that.
+  bool may_miss = false;
+};
 
 // A struct that can be replicated.
 template <class M>

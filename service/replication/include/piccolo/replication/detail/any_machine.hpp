@@ -73,6 +73,7 @@ struct RequestType {
   std::expected<std::string, std::string> (*from_words)(std::span<const std::string>) = nullptr;
   bool takes_context = false;  // whether its `apply` has a `Context` parameter
   bool is_watch = false;
+  bool may_miss = false;
 };
 
 class Leadership;

@@ -138,6 +138,7 @@ RequestType request_type() {
                    &from_words<R>};
   static_assert(IsQuery || !IsWatch<R>, "only a query can be a watch, so list it in `Queries`");
   type.is_watch = IsWatch<R>;
+  if constexpr (IsWatch<R>) type.may_miss = R::watch.may_miss;
   if constexpr (!IsQuery) type.takes_context = TakesContext<M, R>;
   return type;
 }
