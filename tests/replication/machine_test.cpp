@@ -167,12 +167,13 @@ struct MutableSnapshot : OnlyRestore {
 struct ForgottenStatic : Tally {
   int version = 2;
 };
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): they have more fields
 struct VersionAsData : Tally {
   std::string version;
   auto fields() { return std::tie(counts, version); }
 };
 class PrivateVersion : public Tally {
-  [[maybe_unused]] int version = 2;
+  [[maybe_unused]] int version = 2;  // NOLINT(readability-identifier-naming): the tested name
 };
 struct VersionFunction : Tally {
   int version() const;
@@ -184,6 +185,7 @@ struct SinceAsData : Get {
   WallTime since;
   auto fields() { return std::tie(key, since); }
 };
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 struct ForgottenSince : Get {
   int since = 2;
 };

@@ -40,6 +40,7 @@ void CrashNote::restore_handlers() const noexcept {
 }
 
 // It formats into a buffer on the stack, so it neither allocates nor takes a lock.
+// NOLINTNEXTLINE(bugprone-exception-escape): formatting strings and integers does not throw
 void CrashNote::handle(int signal, siginfo_t* cause, void* /*context*/) noexcept {
   const UserCalls::Call& call = active_note->calls_.running();
   if (::gettid() == active_note->thread_ && !call.function.empty()) {

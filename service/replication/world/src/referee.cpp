@@ -345,6 +345,7 @@ bool Referee::check_state(const Copy& copy) {
         hash_of(*copy.machine, subject(copy.is_old).type, last.step.context.version) == expected)
       return;
     std::vector<Step> all;
+    all.reserve(copy.steps);
     for (std::size_t at = 0; at < copy.steps; ++at) all.push_back(executions_[at].step);
     const std::string field = reference_.difference_from(all, *copy.machine, copy.is_old);
     throw deviation(copy,

@@ -283,7 +283,9 @@ bool get_items(CborReader& in, std::uint64_t left, T& value, unsigned depth) {
   } else if constexpr (Map<T>) {
     if (!detail::prepare_items(value, left)) return false;
     for (; left > 0; --left) {
-      std::pair<typename T::key_type, typename T::mapped_type> item{};
+      // Clang can deny a pair its default constructor if a nested struct has default values.
+      std::pair<typename T::key_type, typename T::mapped_type> item(std::piecewise_construct,
+                                                                    std::tuple<>{}, std::tuple<>{});
       if (!detail::get_items(in, 2, item, depth)) return false;
       value.insert(value.end(), std::move(item));
     }
