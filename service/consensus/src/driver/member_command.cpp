@@ -1,7 +1,6 @@
 // An operator adds or removes a member, or chooses the leader, while the group works.
 
 #include <algorithm>
-#include <utility>
 
 #include "piccolo/consensus/detail/membership.hpp"
 
@@ -41,7 +40,6 @@ Membership::Refusal Membership::change(Change change, const HostPort& address) {
       if (is_member && !has_majority_without(server->id)) return Refusal::no_majority;
       replace(added_, removed_, address);
       use_configuration();
-      if (auto next = wanted_change()) post_change(*std::move(next));
       break;
     case Change::lead:
       if (!is_member) return Refusal::not_a_member;
