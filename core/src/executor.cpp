@@ -89,6 +89,7 @@ std::uint64_t Executor::run(std::uint64_t most) {
   current_ = nullptr;
   if (current_finished_) [[unlikely]] {
     current_finished_ = false;
+    if (hook_ != nullptr) hook_->spawned_task_ended(fiber.outermost_);
     fiber.owner_.fiber_finished(fiber);
   }
   return ran_;

@@ -8,43 +8,22 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/core/detail/task_name.hpp"
 #include "piccolo/core/in_words.hpp"
 
 namespace piccolo::real {
 namespace {
-
-// Turns the compiler's "piccolo::Task<void> shop::serve(piccolo::Env&)" into "shop::serve". The
-// library's task that calls an RPC handler is named after its request.
-std::string task_name(std::string_view function) {
-  constexpr std::string_view request = "Request = ";
-  if (const std::size_t at = function.find(request);
-      function.contains("rpc::detail::") && at != std::string_view::npos) {
-    const std::string_view rest = function.substr(at + request.size());
-    return fmt::format("the handler of {}", rest.substr(0, rest.find_first_of(";,]")));
-  }
-  std::size_t begin = 0;
-  int depth = 0;
-  for (std::size_t at = 0; at < function.size(); ++at) {
-    const char letter = function[at];
-    if (letter == '<') ++depth;
-    if (letter == '>') --depth;
-    if (depth == 0 && letter == ' ') begin = at + 1;
-    if (depth == 0 && letter == '(' && at > begin)
-      return fmt::format("{}{}", function.contains(")::<lambda") ? "a lambda in " : "",
-                         function.substr(begin, at - begin));
-  }
-  return std::string(function);
-}
 
 // Prefers the program's own functions to those of Piccolo, which are part of nearly every task.
 std::string describe_tasks(const std::vector<std::string_view>& functions) {
   constexpr std::size_t names_max = 5;
   std::vector<std::string> names;
   for (const std::string_view function : functions) {
-    if (std::string name = task_name(function); std::ranges::count(names, name) == 0)
+    if (std::string name = piccolo::detail::task_name(function);
+        std::ranges::count(names, name) == 0)
       names.push_back(std::move(name));
   }
-  const auto is_own = [](const std::string& name) { return name.starts_with("piccolo::"); };
+  const auto is_own = piccolo::detail::is_library_task;
   if (!std::ranges::all_of(names, is_own)) std::erase_if(names, is_own);
   // The outermost one names the task, and the innermost ones are the likely places.
   if (names.size() > names_max) names.erase(names.begin() + 1, names.end() - (names_max - 1));

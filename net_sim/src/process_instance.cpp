@@ -92,6 +92,15 @@ void ProcessInstance::reseed() {
   executor.reseed(fresh.stream("executor").next());
 }
 
+void ProcessInstance::spawned_task_ended(const PromiseBase& task) noexcept {
+  auto found = std::ranges::find_if(ended_tasks, [&task](const auto& each) {
+    return each.function == task.function && each.line == task.line;
+  });
+  if (found == ended_tasks.end()) found = ended_tasks.insert(found, {task.function, task.line});
+  ++found->count;
+  found->last_at = world.now;
+}
+
 void ProcessInstance::became_runnable(Executor&) noexcept {
   if (TraceSink* const sink = world.trace.sink()) [[unlikely]]
     sink->woke(process.id, executor);

@@ -5,6 +5,7 @@
 #include "disk/sim_storage.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/net_sim/detail/process_tasks.hpp"
 #include "ports.hpp"
 #include "sim_workers.hpp"
 #include "world_impl.hpp"
@@ -177,6 +178,7 @@ struct ProcessInstance final : ExecutorHook {
   void became_runnable(Executor& executor) noexcept override;
   void misused(std::string_view what) noexcept override;
   void scope_not_joined(std::string_view what) noexcept override;
+  void spawned_task_ended(const PromiseBase& task) noexcept override;
   void run();
   void ask_to_stop() noexcept;
   void reseed();
@@ -218,6 +220,7 @@ struct ProcessInstance final : ExecutorHook {
   bool no_descriptors = false;
   bool is_cxx = true;            // false once it runs an existing program
   std::vector<TcpEnd*> settled;  // connects that completed during a pause
+  std::vector<detail::ProcessTasks::Ended> ended_tasks;
   std::optional<Scope> root;
 };
 

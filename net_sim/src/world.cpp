@@ -53,6 +53,12 @@ World::World(std::uint64_t seed, const WorldOptions& options)
 
 World::~World() = default;
 
+detail::ProcessTasks detail::ProcessTasks::of(const World& world, ProcessId process) {
+  const auto& instance = world.impl_->process(process).alive;
+  if (!instance || !instance->is_cxx) return {};
+  return {instance->executor.innermost_tasks(), instance->ended_tasks};
+}
+
 detail::ProgramCode& detail::ProgramCode::of(const World& world) noexcept {
   return world.impl_->code;
 }

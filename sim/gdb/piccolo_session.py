@@ -7,7 +7,7 @@ import gdb
 from piccolo_calls import call
 from piccolo_gdb import Command, Function, Hook, read_table, read_word, run, say, start_silently, user_breakpoints
 from piccolo_programs import Programs, Thread
-from piccolo_tasks import Fiber, fibers_of, show_fiber
+from piccolo_tasks import Fiber, fibers_of, other_fibers, show_fiber
 
 # The offsets in `GdbLink`.
 NOW, STOP, _, TASKS, _ = range(0, 40, 8)
@@ -243,10 +243,18 @@ class Session:
         before = self._programs.shown if self._programs else None
         if not everything:
             say("No threads.")
+        # Hundreds of fibers can wait at the same line, so the plain list has each place only once.
+        alike: dict[str, list[int]] = {}
         for number, each in enumerate(everything, 1):
+            if isinstance(each, Fiber) and not command:
+                alike.setdefault(str(each), []).append(number)
+        for number, each in enumerate(everything, 1):
+            first, *others = alike.get(str(each), [number])
+            if number != first:
+                continue
             is_selected = isinstance(each, Thread) and each.is_same(before)
             state = f", {each.state}" if isinstance(each, Thread) and each.state else ""
-            say(f"{'*' if is_selected else ' '} {number:<3} {each}{state}")
+            say(f"{'*' if is_selected else ' '} {number:<3} {each}{state}{other_fibers(others)}")
             if command:
                 self._show(each)
                 try:

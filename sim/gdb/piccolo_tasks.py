@@ -49,6 +49,13 @@ def fibers_of(rows: list[list[str]]) -> list[Fiber]:
     return fibers
 
 
+def other_fibers(numbers: list[int]) -> str:
+    """The end of a fiber's line, with the numbers of the other fibers that wait at the same place."""
+    if not numbers:
+        return ""
+    return f" (and {len(numbers)} more: {', '.join(map(str, numbers[:5]))}{', ...' if len(numbers) > 5 else ''})"
+
+
 def _typed_frame(task: Task) -> Any:
     """A frame begins with the address of the function that resumes it, whose debug information has its type. Or None."""
     block: Any = gdb.block_for_pc(read_word(task.frame))

@@ -202,4 +202,17 @@ TEST_CASE("with --strict, only the kinds of faults that the user has chosen need
   CHECK(sim::check(world, 10, {"--strict", "--faults", "kill,hup"}).exit_code() == 6);
 }
 
+TEST_CASE("a limit that a program never reaches only causes a warning with --verbose") {
+  sim::WorldDescription world{"idle", "", {}, nullptr};
+  world.build = [](sim::Simulation& sim) {
+    sim.add_node(sim.add_host("n"), "n",
+                 [](Env& env) -> Task<void> { co_await env.clock.sleep_for(1h); });
+  };
+  world.faults = FaultSet::parse("no-descriptors").value();
+  const std::string warning = "no-descriptors had no effect";
+  CHECK_FALSE(report_of(world).contains(warning));
+  CHECK(report_of(world, 10, {"--verbose"}).contains(warning));
+  CHECK(report_of(world, 10, {"--faults", "no-descriptors"}).contains(warning));
+}
+
 }  // namespace piccolo::campaign_test::controls

@@ -53,7 +53,7 @@ class Excuses(AttemptsTest):
     def test_a_fault_excuses_the_errors_during_it(self):
         self.project(self.node("web", "200"))
         output = self.seed(0, ["1500ms kill web, restart in 2s"], more=["--strict"])
-        self.assertRegex(output, r"attempts of `tests`: [1-9]\d* passed, 2 disturbed by a fault")
+        self.assertRegex(output, r"attempts of `tests`: [1-9]\d* passed, 2 disturbed\n")
         self.assertIn("attempts of `web-ready`: 2 passed", output)
 
     def test_but_not_after_the_test_has_passed_again(self):

@@ -199,6 +199,7 @@ class WorldsInCxx(DebugTest):
             self.assertRegex(output, r"#1  Shard::run at line \d+\n(.*\n)* +\*this = {epoch = 4242}\n")
             self.assertRegex(output, r" +local\w* = 4243\n")
             self.assertRegex(output, r"n1: count at line \d+\n")
+            self.assertEqual(re.findall(r"n2: idle at line \d+( \(and 2 more: )?", output), ["", "", "", " (and 2 more: "])
             self.assertEqual(values(output), ["2"], output)
             self.assertEqual(len(re.findall(r"(?m)^ +\d +n1: .*count", output)), 2, output)
             self.assertEqual(PLACES["accepts"] in output, program != self.WORLDS[0], output)

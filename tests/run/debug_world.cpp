@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "piccolo/core/scope.hpp"
 #include "piccolo/sim/run.hpp"
 #include "piccolo/sim/simulation.hpp"
 
@@ -37,11 +38,20 @@ struct Shard {
   int epoch = 4242;
 };
 
+Task<void> idle(Env& env) { const auto slept = co_await env.clock.sleep_for(1h); }
+
+Task<void> crowd(Env& env) {
+  Scope scope(env.executor);
+  for (int tasks = 0; tasks < 3; ++tasks) scope.spawn(idle(env));
+  co_await scope.join();
+}
+
 void build(sim::Simulation& simulation) {
   const std::int64_t step = simulation.parameters().count("step-size");
   simulation.add_node(
       simulation.add_host("n1"), "n1",
       [&simulation, step, shard = Shard()](Env& env) { return shard.run(env, &simulation, step); });
+  simulation.add_node(simulation.add_host("n2"), "n2", &crowd);
 #ifdef PICCOLO_SERVER
   simulation.add_node(simulation.add_host("a"), "a", posix::executable(PICCOLO_SERVER, {"left"}));
 #endif

@@ -36,6 +36,17 @@ class LostHosts(RunTest):
         logs = [self.expect(0, ["replay", str(seed), "--duration", "1s", "--verbose", *words]) for seed in range(1, 13)]
         return [re.findall(r"stays broken: (\w+) (.*)", each) for each in logs]
 
+    def test_a_failure_that_needs_a_lost_host_is_a_cause_of_its_own(self):
+        self.describe(["n1"], rest='[faults]\nkinds = "kill"')
+        # This client also gives up if it meets a restart during the faults.
+        self.write("client.sh", "n=0; while sleep 0.1; do echo @begin calls ping-$((n += 1)); "
+                   f"timeout 1 {PING % 'n1'} || sleep 1000; echo @end calls ping-$n; done")
+        output = self.expect(3, [*SEEDS, "--keep-going", "--verbose"])
+        self.assertRegex(output, r"needs at most: kills \(seed")
+        self.assertRegex(output, r"needs at most: kills \+ a lost host \(seed.*\n  lost host: (n\d killed, )*n1 killed")
+        causes = self.result(3, [*SEEDS, "--keep-going"])["causes"]
+        self.assertEqual([each.get("needs_lost_host", False) for each in causes], [False, True])
+
     def test_a_client_that_never_fails_over_is_found_and_shrunk(self):
         self.describe(["n1"])
         failure = self.result(3, [*SEEDS, "--max-failures", "1"])["failures"][0]["examples"][0]

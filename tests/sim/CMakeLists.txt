@@ -39,6 +39,7 @@ piccolo_test(sim_tests
     signature_test.cpp
     simulation_test.cpp
     sizes_test.cpp
+    task_report_test.cpp
     themes_test.cpp
     transactions_test.cpp
   LIBRARIES piccolo::echo_world fmt::fmt

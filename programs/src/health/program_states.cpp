@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "run/run_facts.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
@@ -23,6 +24,17 @@ bool differ_only_in_digits(std::string_view one, std::string_view other) {
     one.remove_prefix(1);
     other.remove_prefix(1);
   }
+}
+
+// Drops each word that has a digit, such as a time, a process id or an address.
+std::string without_numbers(std::string_view text) {
+  std::string kept;
+  while (!text.empty()) {
+    const std::string_view word = text.substr(0, std::min(text.find(' '), text.size() - 1) + 1);
+    if (word.find_first_of("0123456789") == std::string_view::npos) kept += word;
+    text.remove_prefix(word.size());
+  }
+  return kept;
 }
 
 }  // namespace
@@ -97,6 +109,7 @@ void ProgramStates::program_exited(ProcessId process, int code) {
   program.last_exit = {code, uptime, program.last_line};
   program.running_since.reset();
   if (code != 0) find_error(process);
+  note_first_exit(process, code);
   if (code != 0 && is_recovering_) ++program.errors_in_recovery;
   using enum sim::ProgramSection::Restart;
   const auto found = policies_.find(process);
@@ -114,6 +127,16 @@ void ProgramStates::find_error(ProcessId process) {
   program.last_exit->error = errors_[process].failed();
   if (std::string with_error = program.describe_exit(); with_error != with_last_line)
     simulation_.known_alias(std::move(with_error), std::move(with_last_line));
+}
+
+void ProgramStates::note_first_exit(ProcessId process, int code) {
+  constexpr std::size_t errors_max = 64;
+  auto& first_exits = first_exits_[process];
+  if (code == 0 || first_exits.size() == errors_max) first_exits.clear();
+  if (code == 0) return;
+  const std::pair error(code, without_numbers(states_.at(process).describe_exit()));
+  simulation_.facts().same_error_since[process] =
+      first_exits.try_emplace(error, world_.now()).first->second;
 }
 
 void ProgramStates::read(const StreamEnd& end, std::span<const std::byte> bytes) {
@@ -136,6 +159,7 @@ void ProgramStates::process_ended(ProcessId process, bool killed) {
   if (!states_.contains(process)) return;
   if (killed) errors_[process].killed();
   ProgramState& program = states_.at(process);
+  if (killed && program.running_since) first_exits_.erase(process);
   program.running_since.reset();
   if (std::exchange(program.is_stopping, false) || !program.has_failed()) program.last_exit.reset();
 }

@@ -76,6 +76,7 @@ class ProgramStates final : public Observer {
   };
 
   void find_error(ProcessId process);
+  void note_first_exit(ProcessId process, int code);
 
   void listening(ProcessId process, const Endpoint& local) override;
   void read(const StreamEnd& end, std::span<const std::byte> bytes) override;
@@ -90,6 +91,8 @@ class ProgramStates final : public Observer {
   std::map<ProcessId, ProgramState> states_;
   std::map<ProcessId, Policy> policies_;
   std::map<ProcessId, LastError> errors_;
+  // When each program first exited with each code and error, since it last succeeded or was killed.
+  std::map<ProcessId, std::map<std::pair<int, std::string>, TimePoint>> first_exits_;
   bool is_recovering_ = false;
 };
 

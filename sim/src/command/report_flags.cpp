@@ -22,7 +22,8 @@ void add_report_flag(args::Command& command, ReportFlags& flags) {
 void add_verbose_flag(args::Command& command, bool& verbose) {
   command.add_flag(
       "--verbose", verbose,
-      "Also print a seed's choices, counters, fault statistics, probes and expected errors");
+      "Also print a seed's choices, counters, fault statistics, probes and expected errors, and "
+      "show faults in the exact syntax of repro files");
 }
 
 void add_junit_flag(args::Command& command, std::optional<std::string>& file) {

@@ -15,6 +15,7 @@
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/unusual_faults.hpp"
+#include "faults/readable_faults.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
@@ -145,7 +146,8 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   print_aside(extension_of(*chosen.world).missing_inputs().warnings);
   if (flags.output || !out) write_repro(called, flags, chosen, *result);
   if (out) return exit_passed;
-  if (const auto& path = result->violation.failure.path) print_aside(path_text(*path) + "\n");
+  if (const auto& path = result->violation.failure.path)
+    print_aside(readable_report(path_text(*path)) + "\n");
   for (const std::string& each : unusual_faults(*chosen.world, chosen.scenario, result->scenario))
     print_aside(fmt::format("note: {}\n", each));
   return exit_passed;

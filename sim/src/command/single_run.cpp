@@ -183,7 +183,8 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, strict);
   head.verbose = flags.verbose;
-  const LogOptions options = log_options(flags.log, chosen, seed);
+  LogOptions options = log_options(flags.log, chosen, seed);
+  options.is_exact = flags.verbose;
   const bool silent = flags.json || flags.quiet;
   if (silent && (flags.log.step || flags.log.break_at)) {
     throw UsageError("--step and --break print to standard output; omit --json and `-`");

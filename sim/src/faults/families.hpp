@@ -19,6 +19,8 @@ using Families = std::uint64_t;
 inline constexpr std::array<std::string_view, 9> family_names{
     "deploys", "network", "stalls", "kills", "power", "moves", "clocks", "disks", "failed-syncs"};
 inline constexpr Families all_families = (Families{1} << family_names.size()) - 1;
+// The search for causes treats the hosts that stay faulty as one more family, the least ordinary.
+inline constexpr Families lost_hosts_bit = all_families + 1;
 
 constexpr Families family_bit(FaultFamily family) noexcept {
   return Families{1} << static_cast<unsigned>(family);

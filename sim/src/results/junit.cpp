@@ -7,6 +7,7 @@
 #include <fstream>
 #include <string_view>
 
+#include "faults/readable_faults.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "results/report.hpp"
@@ -70,7 +71,7 @@ std::string failure_text_of(const CampaignHead& head, const FailureGroup& group)
       "{}\nfailing seeds: {}; seed {} failed at {} s of virtual time:\n{}\nreplay: {}\nshortest "
       "run: {}\n\n",
       group.signature, group.seeds, run.seed, format_seconds(run.violation->at),
-      run.violation->full_text(), replay_command(head, run.seed),
+      readable_report(run.violation->full_text()), replay_command(head, run.seed),
       replay_command(head, group.quickest.seed));
 }
 

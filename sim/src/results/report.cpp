@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "faults/kind_labels.hpp"
+#include "faults/readable_faults.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -68,6 +69,10 @@ std::string_view without_repetitions(const Violation& violation, std::string_vie
   return lines;
 }
 
+std::string shown_evidence(const CampaignHead& head, std::string_view lines) {
+  return head.verbose ? std::string(lines) : readable_report(lines);
+}
+
 std::string tell_violation(const CampaignHead& head, const RunResult& run, bool in_full) {
   const Violation& violation = *run.violation;
   const std::size_t line = violation.full_text().find('\n');
@@ -77,9 +82,10 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
                                  std::string_view(violation.full_text()).substr(0, line));
   if (line != std::string::npos && in_full) {
     const std::string_view rest = std::string_view(violation.full_text()).substr(line + 1);
-    text += indented(head.verbose ? rest : without_repetitions(violation, rest), "  | ");
+    text += indented(
+        shown_evidence(head, head.verbose ? rest : without_repetitions(violation, rest)), "  | ");
   }
-  if (in_full) text += indented(run.value_path, "  | ");
+  if (in_full) text += indented(shown_evidence(head, run.value_path), "  | ");
   if (violation.event && head.verbose)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
                         *violation.event);
@@ -124,6 +130,13 @@ std::vector<Finding> findings_of(const Report& report) {
   return firsts;
 }
 
+std::string needs_text(Families needs) {
+  if (needs == 0) return "timing";
+  std::string text = families_text(needs, " + ");
+  if ((needs & lost_hosts_bit) != 0) text += text.empty() ? "a lost host" : " + a lost host";
+  return text;
+}
+
 std::string tell_needs(const FailureCause& cause) {
   std::map<Families, std::vector<std::uint64_t>> by_needs;
   for (const FailureCause::Seed& each : cause.seeds) by_needs[each.needs].push_back(each.seed);
@@ -131,11 +144,12 @@ std::string tell_needs(const FailureCause& cause) {
   for (auto& [needs, seeds] : by_needs) {
     const bool is_cut = seeds.size() > examples_shown + 1;
     if (is_cut) seeds.resize(examples_shown + 1);
-    text += fmt::format("{}{} (seed{} {}{})", text.empty() ? "" : ", or ",
-                        needs == 0 ? "timing" : families_text(needs, " + "),
+    text += fmt::format("{}{} (seed{} {}{})", text.empty() ? "" : ", or ", needs_text(needs),
                         seeds.size() == 1 ? "" : "s", fmt::join(seeds, " "), is_cut ? " …" : "");
   }
-  return "  needs at most: " + text + "\n";
+  text = "  needs at most: " + text + "\n";
+  if ((cause.seeds.front().needs & lost_hosts_bit) == 0) return text;
+  return text + fmt::format("  lost host: {}\n", one_line(cause.run.violation->failure.lost_hosts));
 }
 
 // The seeds of the group that no finding names.
@@ -266,6 +280,17 @@ std::string tell_progress(const Depth& depth) {
                      grouped(depth.progress_during), grouped(depth.progress));
 }
 
+// A campaign whose seeds do little work cannot find much, even if all its checks were evaluated.
+std::string tell_work(const Report& report) {
+  const RunTotals& totals = report.result.totals;
+  if (report.result.planned < 2 || totals.depth.progress == 0 || totals.runs == 0) return {};
+  const auto per_seed = [&totals](std::uint64_t count) {
+    return grouped((count + totals.runs / 2) / totals.runs);
+  };
+  return fmt::format("operations in an average seed: {}, of which {} during the faults\n",
+                     per_seed(totals.depth.progress), per_seed(totals.depth.progress_during));
+}
+
 std::string tell_phases(const Depth& depth, const std::string& name) {
   const auto probe = std::ranges::find(depth.probes, name, &ProbeDepth::name);
   if (depth.runs_with_faults == 0 || probe == depth.probes.end()) return {};
@@ -291,6 +316,7 @@ std::string tell_probes(const RunTotals& totals) {
 std::string tell_shortfalls(const Report& report) {
   std::string text;
   for (const Shortfall& each : shortfalls(report)) {
+    if (each.is_minor && !report.head.verbose) continue;
     // Beside a failed seed, a shortfall does not decide the result.
     const char* const label = each.fails && report.result.failed == 0 ? "FAILED" : "warning";
     text += fmt::format("{}: {}\n", each.is_limit ? "simulator limit" : label, each.text);
@@ -331,7 +357,7 @@ std::string tell_attempts(std::vector<RunTotals::Attempts> commands) {
     std::vector<std::string> outcomes;
     for (const auto& [count, outcome] : {std::pair(each.passed, "passed"),
                                          {each.failed, "failed"},
-                                         {each.disturbed, "disturbed by a fault"},
+                                         {each.disturbed, "disturbed"},
                                          {each.cut_off, "cut off while still running"}}) {
       if (count > 0) outcomes.push_back(fmt::format("{} {}", grouped(count), outcome));
     }
@@ -434,6 +460,7 @@ std::string text_of_findings(const Report& report) {
   std::string text = tell_groups(report) + tell_later_cases(report) + tell_known(head, totals);
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
+  if (report.result.failed == 0) text += tell_work(report);
   if (report.result.planned > 0 && !head.faults.empty()) text += tell_coverage(head, totals);
   if (report.result.planned > 1 && report.result.failed == 0 && totals.runs > 0)
     text += tell_tried_families(head, totals) + tell_tried_kinds(head, totals);
@@ -453,7 +480,8 @@ std::string text_report(const Report& report) {
 std::string text_of_run(const CampaignHead& head, const RunResult& run) {
   const Report report = report_of(head, run);
   // A failure has the path among its details.
-  const std::string path = report.result.groups.empty() ? indented(run.value_path, "") : "";
+  const std::string path =
+      report.result.groups.empty() ? indented(shown_evidence(head, run.value_path), "") : "";
   const std::string text = path + text_of_findings(report) + verdict_of_run(report, run.seed);
   // A run that crashed has no trace hash.
   return run.trace_hash == 0 ? text : text + fmt::format("trace hash: {:016x}\n", run.trace_hash);

@@ -119,6 +119,7 @@ struct Shortfall {
   std::string text;  // one line with the reason
   bool fails = false;
   bool is_limit = false;  // of the simulator
+  bool is_minor = false;  // the summary only shows it with `--verbose`
 };
 // All shortfalls of a campaign or a single run. For a single run, random faults without effect do
 // not count. If one `fails`, the exit code is `exit_not_tested`.

@@ -466,6 +466,7 @@ std::string json_report(const Report& report) {
     Json shown = json_of_failure(report.head, cause.run);
     for (const FailureCause::Seed& each : cause.seeds)
       shown["seeds"].push_back({{"seed", each.seed}, {"needs", json_of_families(each.needs)}});
+    if ((cause.seeds.front().needs & lost_hosts_bit) != 0) shown["needs_lost_host"] = true;
     json["causes"].push_back(std::move(shown));
   }
   return json_text(json, 2) + "\n";

@@ -139,6 +139,12 @@ Shortfall shortfall_of(FaultKind kind, const Report& report, bool fails) {
 // For faults without an effect, if more seeds would not help some of them.
 constexpr std::string_view all_are_trusted = "; all nodes are `trusted`, which rules some out";
 
+// A program that allocates its descriptors and its disk space at the start cannot run out of them.
+bool has_passed_limit(FaultKind kind, const RunTotals& totals) {
+  return (kind == FaultKind::no_descriptors || kind == FaultKind::full_disk) &&
+         totals.faults[kind].injected > 0;
+}
+
 void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to) {
   const CampaignHead& head = report.head;
   const RunTotals& totals = report.result.totals;
@@ -159,6 +165,9 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
       to.back().text += "; the tests have stopped the faults, so let them do that less often";
     } else if ((head.strict && is_chosen) || (demanded && is_whole(report))) {
       to.push_back(shortfall_of(kind, report, true));
+    } else if (!is_chosen && has_passed_limit(kind, totals) && report.result.planned > 0) {
+      to.push_back(shortfall_of(kind, report, false));
+      to.back().is_minor = true;
     } else if (demanded || report.result.planned > 0) {
       // A single run rarely uses all random kinds, so there is no warning about them.
       ineffective.push_back(kind);

@@ -137,7 +137,7 @@ void CoreLiveness::inject(const std::vector<BrokenHost>& broken) {
     if (each.way == BrokenHost::Way::without_power) family = FaultFamily::power;
     if (each.way == BrokenHost::Way::paused) family = FaultFamily::stalls;
     if (each.way == BrokenHost::Way::killed) family = FaultFamily::kills;
-    if ((sim_.scenario.dropped_families & family_bit(family)) != 0) continue;
+    if ((sim_.scenario.dropped_families & (family_bit(family) | lost_hosts_bit)) != 0) continue;
     sim_.families |= family_bit(family);
     if (!sim_.core) sim_.core.emplace(sim_.hosts.begin(), sim_.hosts.end());
     if (!sim_.policy.losable.empty())
@@ -151,7 +151,8 @@ void CoreLiveness::break_host(const BrokenHost& broken) {
   using enum BrokenHost::Way;
   World& world = sim_.world();
   const HostId host = broken.host;
-  rest_ += (rest_.empty() ? "" : ", ") + to_line(broken, world.host_name(host));
+  sim_.still_faulty.append(sim_.still_faulty.empty() ? "" : ", ")
+      .append(to_line(broken, world.host_name(host)));
   if (broken.way == without_power) return world.power_off(host);
   if (broken.way == paused) return pause_all(host);
   if (broken.way == killed) return kill_all(host);
@@ -189,7 +190,7 @@ std::string CoreLiveness::description() const {
   std::vector<std::string_view> names;
   for (const HostId host : *sim_.core) names.emplace_back(sim_.world().host_name(host));
   return fmt::format("healthy subset: {}; still faulty: {}; checking `eventually` conditions",
-                     fmt::join(names, ", "), rest_);
+                     fmt::join(names, ", "), sim_.still_faulty);
 }
 
 }  // namespace piccolo::sim

@@ -38,7 +38,6 @@ class CoreLiveness {
   void kill_all(HostId host);
 
   Simulation::Impl& sim_;
-  std::string rest_;
 };
 
 }  // namespace piccolo::sim

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "piccolo/core/endpoint.hpp"
+#include "run/machine_numbers.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::sim {
@@ -132,7 +133,9 @@ std::vector<std::string> failure_words(std::string_view message, const World& wo
     }
     return words;
   }
-  message = std::string_view(blanked).substr(0, examined_max);
+  blanked.resize(std::min(blanked.size(), examined_max));
+  blank_machine_numbers(blanked);
+  message = blanked;
   const std::string_view line = message.substr(0, message.find('\n'));
   add(line, false);
   const std::size_t quote = line.find('`');

@@ -36,10 +36,9 @@ bool never_heals(FaultKind kind) {
   return kind == FaultKind::dead_flow || kind == FaultKind::new_address;
 }
 
-// Each loss names its file between backticks. A name that is only a number needs its directory.
+// A name that is only a number needs its directory.
 std::string pattern_of_loss(std::string_view what) {
-  what.remove_prefix(what.find('`') + 1);
-  const std::string_view path = what.substr(0, what.rfind('`'));
+  const std::string_view path = file_of_loss(what);
   std::string name = file_pattern(path);
   if (!name.empty() || !path.contains('/')) return name;
   const std::string directory = file_pattern(path.substr(0, path.rfind('/')));
@@ -48,7 +47,16 @@ std::string pattern_of_loss(std::string_view what) {
 
 }  // namespace
 
-void FaultHistory::lost(std::string_view what, TimePoint now) {
+bool FaultHistory::Begun::has_acted() const {
+  return !remarked || remarked->has_acted() || stops_programs(fault);
+}
+
+void FaultHistory::sync_failed(HostId host, std::string_view path) {
+  constexpr std::size_t files_max = 100;
+  if (failed_syncs_.size() < files_max) failed_syncs_.emplace(host, path);
+}
+
+void FaultHistory::lost(HostId host, std::string_view what, TimePoint now) {
   if (what.ends_with(piccolo::detail::lost_outside_volumes)) {
     what.remove_suffix(piccolo::detail::lost_outside_volumes.size());
     const auto latest_first = faults_ | std::views::reverse;
@@ -65,7 +73,10 @@ void FaultHistory::lost(std::string_view what, TimePoint now) {
       lost_files_.push_back(std::move(pattern));
   }
   if (faults_.empty() || faults_.back().at != now) return;
-  if (faults_.back().losses++ == 0) faults_.back().first_loss = printable(what, 300);
+  faults_.back().losses.add(what, std::ranges::any_of(failed_syncs_, [&](const auto& each) {
+                              return each.first == host &&
+                                     is_same_file(each.second, file_of_loss(what));
+                            }));
 }
 
 void FaultHistory::damaged(std::string_view what, TimePoint now) {
@@ -73,7 +84,7 @@ void FaultHistory::damaged(std::string_view what, TimePoint now) {
   const auto cause = std::ranges::find_if(latest_first, [now](const Begun& each) {
     return each.fault.kind == FaultKind::damage && each.until >= now;
   });
-  if (cause != latest_first.end() && cause->losses++ == 0) cause->first_loss = printable(what, 300);
+  if (cause != latest_first.end()) cause->losses.add(what, false);
 }
 
 // Caches and the files of a running server come last, because they rarely matter.
@@ -102,9 +113,19 @@ void FaultHistory::add_lines(const Begun& fault, const Focus& focus, const Fault
   }
   if (!fault.outside_volumes.empty())
     to.push_back({fault.at, describe_outside_volumes(fault.outside_volumes)});
-  if (fault.losses == 0) return;
-  to.push_back({fault.at, "  " + fault.first_loss});
-  if (fault.losses > 1) to.back().text += fmt::format(", and {} more", fault.losses - 1);
+  for (const std::string& loss : fault.losses.lines(focus.evidence))
+    to.push_back({fault.at, "  " + loss});
+}
+
+// A fault of all nodes is one fault for each node, and showing only some would mislead.
+void FaultHistory::add_simultaneous(std::set<std::size_t>& chosen) const {
+  std::set<TimePoint> moments;
+  for (const std::size_t index : chosen) moments.insert(faults_[index].at);
+  for (std::size_t index = 0; index < faults_.size(); ++index) {
+    const Begun& each = faults_[index];
+    if (moments.contains(each.at) && each.has_acted() && each.fault.kind != FaultKind::preempt)
+      chosen.insert(index);
+  }
 }
 
 FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& scene) const {
@@ -119,7 +140,7 @@ FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& 
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
     const Begun& each = faults_[index];
-    if (each.remarked && !each.remarked->has_acted() && !stops_programs(each.fault)) continue;
+    if (!each.has_acted()) continue;
     (each.at > cause || (looks_ahead && each.at == cause) ? after : before).push_back(index);
   }
   // A hang-up can wait long for its message.
@@ -138,11 +159,12 @@ FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& 
     }
   };
   const std::vector<std::size_t>& suspects = looks_ahead && !after.empty() ? after : before;
-  choose(suspects, 1, [&](const Begun& each) { return is_of_host(each) && each.losses > 0; });
+  choose(suspects, 2, [&](const Begun& each) { return each.losses.is_suspect(focus.evidence); });
+  choose(suspects, 1, [&](const Begun& each) { return is_of_host(each) && !each.losses.empty(); });
   choose(suspects, 2, is_of_host);
   choose(suspects, 1,
          [&](const Begun& each) { return is_of_host(each) && destroys_state(each.fault.kind); });
-  choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
+  choose(suspects, 1, [](const Begun& each) { return !each.losses.empty(); });
   choose(before, 2, [cause](const Begun& each) { return each.until >= cause; });
   choose(suspects, 2, [](const Begun&) { return true; });
   choose(suspects, 1, [](const Begun& each) { return destroys_state(each.fault.kind); });
@@ -163,6 +185,7 @@ FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& 
   for (std::size_t index = 0; focus.is_shrunk && index < faults_.size(); ++index) {
     if (faults_[index].fault.kind != FaultKind::preempt) chosen.insert(index);
   }
+  add_simultaneous(chosen);
   Around found{{}, {}, std::move(likely)};
   for (const std::size_t index : chosen) {
     const Begun& each = faults_[index];

@@ -4,13 +4,16 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/sim/fault.hpp"
+#include "run/disk_losses.hpp"
 #include "run/program_output.hpp"
 
 namespace piccolo::sim {
@@ -31,7 +34,8 @@ class FaultHistory {
   }
   // A power loss has undone a write, or a file outside the volumes is gone; see
   // `Observer::disk_lost`.
-  void lost(std::string_view what, TimePoint now);
+  void lost(HostId host, std::string_view what, TimePoint now);
+  void sync_failed(HostId host, std::string_view path);
   // See `Observer::disk_damaged`.
   void damaged(std::string_view what, TimePoint now);
 
@@ -46,6 +50,7 @@ class FaultHistory {
     bool is_shrunk = false;           // then all faults are shown
     std::optional<HostId> host = {};  // the one that has failed, whose faults are always shown
     std::span<const piccolo::detail::RunMarks::Loss> destroyed = {};
+    std::string evidence = {};  // the losses in the files that it names are shown
   };
   struct Around {
     std::vector<TimedLine> of_host;
@@ -62,16 +67,19 @@ class FaultHistory {
     Watched remarked;  // says whether it has acted, and has its remark; may be null
     TimePoint at;
     TimePoint until;
-    std::string first_loss = {};
-    std::size_t losses = 0;
+    DiskLosses losses = {};
     std::vector<std::string> outside_volumes = {};  // the files that were lost at its end
+
+    bool has_acted() const;
   };
 
   static void add_lines(const Begun& fault, const Focus& focus, const FaultScene& scene,
                         std::vector<TimedLine>& to);
+  void add_simultaneous(std::set<std::size_t>& chosen) const;
   static std::string describe_outside_volumes(std::vector<std::string> files);
 
   std::deque<Begun> faults_;
+  std::set<std::pair<HostId, std::string>> failed_syncs_;
   std::vector<std::string> lost_files_;
 };
 

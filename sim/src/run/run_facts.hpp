@@ -110,6 +110,8 @@ struct RunFacts {
 
   // The process that each invariant is about. For others, it is the one that runs when they fail.
   std::map<std::string, ProcessId, std::less<>> subjects;
+  // For each program whose last exit was an error: its first exit with the same error.
+  std::map<ProcessId, TimePoint> same_error_since;
   // The invariants that fail because two reported values conflict. `Failure::cause_at` is then the
   // time of the first value, and this is the time of the second.
   std::map<std::string, TimePoint, std::less<>> second_values;

@@ -170,9 +170,15 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void datagram_received(ProcessId, const Endpoint& from, const Endpoint&,
                          std::span<const std::byte>) override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
+  void storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
+                    const std::error_code& code) override {
+    if (code && request.is_sync())
+      begun_faults_.sync_failed(the_world->process_host(process), path);
+  }
   // The files that a build with `--coverage` writes at each exit would crowd out the program's own.
-  void disk_lost(ProcessId, std::string_view what) override {
-    if (!what.contains(".gcda`")) begun_faults_.lost(what, the_world->now());
+  void disk_lost(ProcessId process, std::string_view what) override {
+    if (!what.contains(".gcda`"))
+      begun_faults_.lost(the_world->process_host(process), what, the_world->now());
   }
   void disk_damaged(ProcessId, std::string_view what) override {
     begun_faults_.damaged(what, the_world->now());
@@ -248,6 +254,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::optional<std::size_t> core_min;
   std::optional<std::set<HostId>> core;  // if only some hosts recover
   std::vector<InjectedFault> unhealed;   // on the other hosts
+  std::string still_faulty;              // as `Failure::lost_hosts`
   std::optional<std::string> refusal;    // set by `Simulation::refuse`
   bool has_build_thrown = false;         // then the world is incomplete, and does not run
   // The text of an exception from the destructor of a kept object. Shared, to outlive this.

@@ -16,6 +16,7 @@
 #include "run/run_phases.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
+#include "run/task_report.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::sim {
@@ -36,6 +37,18 @@ Failure::Section published_states(const World& world) {
         {{}, cut_line(world.process_name(each) + ": " + state, characters_max)});
   }
   return section;
+}
+
+// The message of the failure, and the output that its report shows.
+std::string evidence_of(const Failure& failure, const ProgramOutput& output, const World& world) {
+  std::string text = failure.message;
+  if (!output.has_programs()) return text;
+  std::vector<Failure::Section> shown = output.last_lines(world, output.subject_of(failure));
+  if (failure.cause_at) shown.push_back({{}, output.lines_around(*failure.cause_at, world)});
+  for (const Failure::Section& section : shown) {
+    for (const Failure::Line& line : section.lines) text.append("\n").append(line.text);
+  }
+  return text;
 }
 
 }  // namespace
@@ -133,6 +146,9 @@ void Simulation::Impl::add_evidence(RunResult& result) const {
   const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
   std::vector<Failure::Section>& sections = result.violation->failure.sections;
   if (result.violation->liveness) sections.push_back(addresses_.hints(*the_world));
+  // The message of a node that does not stop has all its tasks.
+  if (result.violation->liveness && phase < RunPhase::shutdown && !policy.runs_programs())
+    std::ranges::move(task_sections(*the_world), std::back_inserter(sections));
   const std::size_t first_of_evidence = sections.size();
   explain(*result.violation, result.marks.losses);
   // The tests of a C++ world compare `detail` with the message that the world has given.
@@ -143,6 +159,7 @@ void Simulation::Impl::add_evidence(RunResult& result) const {
     explain_timeout(result.violation->failure);
   if (facts.requests_of_failure) result.violation->failure.requests = facts.requests_of_failure();
   result.violation->failure.suite = facts.suite;
+  result.violation->failure.lost_hosts = still_faulty;
   for (const State& hint : hints) {
     if (std::string line = hint(); !line.empty()) sections.push_back({{}, {{{}, std::move(line)}}});
   }
@@ -193,7 +210,8 @@ void Simulation::Impl::explain(Violation& violation,
   sections.push_back(published_states(ended));
   FaultHistory::Focus focus{.cause = ended.now(),
                             .is_shrunk = is_shrunk_failure(scenario, seed, violation),
-                            .destroyed = destroyed};
+                            .destroyed = destroyed,
+                            .evidence = evidence_of(violation.failure, output, ended)};
   if (!output.has_programs()) {
     if (violation.failure.cause_at) return explain_cause(violation.failure, focus);
     if (violation.failure.process) focus.host = ended.process_host(*violation.failure.process);
@@ -210,8 +228,11 @@ void Simulation::Impl::explain(Violation& violation,
     return explain_conflict(violation.failure, focus, second->second);
   if (facts.failed_case) return explain_case(violation.failure, focus, subject);
   if (violation.failure.cause_at) return explain_cause(violation.failure, focus);
-  const auto since =
-      violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
+  auto since = violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
+  // An earlier exit with another error can have been harmless.
+  if (const auto same = facts.same_error_since.find(subject);
+      since && same != facts.same_error_since.end())
+    since = std::max(*since, same->second);
   focus.cause = since.value_or(focus.cause);
   add_faults(
       violation.failure, focus,

@@ -60,7 +60,7 @@ class CauseSearch::Reduction {
     const bool is_explained =
         candidate.run.violation && candidate.run.violation->failure.needs_strict_posix;
     runner_.add({.seed = candidate.run.seed,
-                 .dropped_families = all_families & ~rest,
+                 .dropped_families = (all_families | lost_hosts_bit) & ~rest,
                  .wants = {.explanation = is_explained}},
                 [this, &candidate, family, rest](const RunReply& reply) {
                   const std::optional<Violation>& found = reply.result.violation;
@@ -99,8 +99,9 @@ void CauseSearch::add(const RunResult& run) {
   const Violation& violation = *run.violation;
   // A worker that has died does not report its faults.
   if (run.trace_hash == 0 || is_from(violation, Failure::Origin::determinism_check)) return;
-  Candidate added{
-      {}, signature(violation), line_pattern(violation.headline()), families_in(run.totals)};
+  const Families families =
+      families_in(run.totals) | (violation.failure.lost_hosts.empty() ? 0 : lost_hosts_bit);
+  Candidate added{{}, signature(violation), line_pattern(violation.headline()), families};
   for (const Candidate& each : candidates_) {
     if (each.group != added.group) continue;
     added.likeness = std::max<std::size_t>(added.likeness, 1);

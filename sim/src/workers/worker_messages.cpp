@@ -321,6 +321,7 @@ void pass_failure(auto& way, auto& failure) {
   way(failure.needs_strict_posix);
   pass_texts(way, failure.words);
   way(failure.group);
+  way(failure.lost_hosts);
   way(failure.blamed);
   pass_as_number(way, failure.suite.passes);
   pass_as_number(way, failure.suite.same_order);

@@ -37,6 +37,8 @@ class ExecutorHook {
   // children, because nobody joined it.
   virtual void misused(std::string_view /*message*/) noexcept {}
   virtual void scope_not_joined(std::string_view /*message*/) noexcept {}
+  // A spawned task has returned or thrown. Its frame is about to be destroyed.
+  virtual void spawned_task_ended(const PromiseBase& /*task*/) noexcept {}
 
  protected:
   ~ExecutorHook() = default;

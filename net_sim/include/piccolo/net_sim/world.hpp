@@ -28,6 +28,7 @@ namespace detail {
 struct FailureSource;
 class FaultEffects;
 struct Preemptions;
+struct ProcessTasks;
 struct ProgramCode;
 // Users visit `LastingFault` and `InstantFault`, so those cannot grow. Later faults go here.
 using LaterFault = std::variant<AllLinks, HealableSwizzle, Stop, Stall>;
@@ -235,6 +236,7 @@ class World {
   friend struct detail::FailureSource;
   friend class detail::FaultEffects;
   friend struct detail::Preemptions;
+  friend struct detail::ProcessTasks;
   friend struct detail::ProgramCode;
 
   std::shared_ptr<WorldImpl> impl_;  // the only owner; handles of faults have weak pointers

@@ -81,7 +81,8 @@ std::vector<std::string> arguments_of_process() {
 int debug(DebugFlags& flags, std::span<const WorldDescription> worlds, const std::string& called) {
   const std::uint64_t seed = seed_or_repro(flags.seed, flags, worlds);
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
-  const LogOptions options = log_options(flags.log, chosen, seed);
+  LogOptions options = log_options(flags.log, chosen, seed);
+  options.is_exact = false;
   const DebugStops stops = stops_in(flags);
   if (!flags.is_inside_gdb) debug_in_gdb(flags, chosen, stops);
 

@@ -16,6 +16,7 @@
 #include "command/single_run.hpp"
 #include "command/unusual_faults.hpp"
 #include "faults/kind_labels.hpp"
+#include "faults/readable_faults.hpp"
 #include "piccolo/config/printable.hpp"
 #include "results/failure_text.hpp"
 #include "results/lost_output.hpp"
@@ -31,7 +32,7 @@ namespace {
 std::string failure_text(std::uint64_t seed, const Violation& violation) {
   return printable_lines(fmt::format(
       "seed {} failed `{}` at {} s{}{}\n", seed, violation.invariant, format_seconds(violation.at),
-      violation.full_text().empty() ? "" : ": ", violation.full_text()));
+      violation.full_text().empty() ? "" : ": ", readable_report(violation.full_text())));
 }
 
 std::string fault_list(const Scenario& scenario) {
@@ -143,7 +144,8 @@ std::string OutDirectory::save(ShrinkResult& shrunk, const ShrinkOptions& option
   write_repro();
   if (std::error_code ignored; !std::filesystem::exists(repro, ignored))
     replay = replay_command(head_of(called_, chosen_, {}, false), seed);
-  const std::string path = violation.failure.path ? path_text(*violation.failure.path) + "\n" : "";
+  const std::string path =
+      violation.failure.path ? readable_report(path_text(*violation.failure.path)) + "\n" : "";
   write_whole_file("--out", directory / "failure.txt",
                    failure_text(seed, violation) + path + "faults:\n" + fault_list(scenario));
   for (const std::string& each : lacking) remarks += fmt::format("  warning: {}\n", one_line(each));

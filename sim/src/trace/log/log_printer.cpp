@@ -6,6 +6,7 @@
 #include <array>
 #include <cctype>
 
+#include "faults/readable_faults.hpp"
 #include "piccolo/config/printable.hpp"
 #include "secrets/masking.hpp"
 
@@ -168,6 +169,9 @@ void LogPrinter::line(LogLine line) {
   if (!selects(line)) return;
   const HostId host = line.process ? world().process_host(*line.process) : no_host;
   const std::string who = line.process ? one_line(world().process_name(*line.process)) : "*";
+  if (!options_.is_exact && line.kind == LineKind::fault) line.text = readable_fault(line.text);
+  if (!options_.is_exact && line.mark == LineMark::undone)
+    line.text = without_loss_number(line.text);
   const std::string text = printed_text(line);
   // Only these can have several lines, each of which gets the time. In others, a line break is part
   // of a name.

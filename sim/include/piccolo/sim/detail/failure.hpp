@@ -108,6 +108,7 @@ struct Failure {
   // A bit for the family of each fault that `sections` name as having hit a request.
   std::uint64_t blamed = 0;
   Suite suite = {};
+  std::string lost_hosts = {};  // those that stay faulty in the recovery: "n1 cut off, n3 killed"
 
   std::string headline() const { return headline_of(message); }
 };

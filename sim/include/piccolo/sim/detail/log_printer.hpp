@@ -37,6 +37,7 @@ struct LogOptions {
   std::vector<std::string> hosts{};
   bool colors = false;    // ANSI, one colour per host
   std::size_t width = 0;  // longer lines are wrapped and indented; 0: never
+  bool is_exact = true;   // otherwise faults have rounded times, and losses have no numbers
 };
 
 class LogPrinter : public LogObserver, public PacketTap {
