@@ -27,6 +27,9 @@ add_test(NAME "docs:remove Piccolo" COMMAND ${CMAKE_COMMAND} -E rm -rf ${prefix}
 set_tests_properties("docs:install Piccolo" PROPERTIES FIXTURES_SETUP installed LABELS docs)
 set_tests_properties("docs:remove Piccolo" PROPERTIES FIXTURES_CLEANUP installed LABELS docs)
 
+add_test(NAME "docs:the installed links" COMMAND ${python} ${here}/installed_test.py ${prefix})
+set_tests_properties("docs:the installed links" PROPERTIES FIXTURES_REQUIRED installed LABELS docs TIMEOUT ${default_timeout})
+
 # Each page that has something to check: see run_page.py. `./dev docs update` gets its pages from these tests.
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/docs/*.md)
 file(GLOB notes CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/examples/*/README.md)
