@@ -8,6 +8,7 @@ from pathlib import Path
 from unittest import mock
 
 import links
+import run_page
 from run_page import Failure, Reader
 
 
@@ -112,6 +113,14 @@ class Pages(WithFiles):
         with contextlib.redirect_stdout(io.StringIO()):
             Reader(page.parent, self.directory({}), updates=True).read(page)
         self.assertEqual(page.read_text(encoding="utf-8"), "text\n".join(block(*each) for each in after))
+
+    def test_a_page_without_commands_fails_as_a_test_but_can_be_updated(self) -> None:
+        page = self.directory({"page.md": block("sh not-run=needs root", "false")}) / "page.md"
+        for options, code in (([], 1), (["--update"], 0)):
+            with self.subTest(options), mock.patch("sys.argv", ["run_page.py", *options, str(page.parent), str(page)]):
+                with contextlib.redirect_stdout(io.StringIO()), self.assertRaises(SystemExit) as raised:
+                    run_page.main()
+                self.assertEqual(raised.exception.code, code)
 
     def test_only_tutorials_must_be_checked_in_full(self):
         self.assertEqual(self.follow(block("toml", "a = 1") + block("sh not-run=needs root", "false") + COMPILE, False), 1)

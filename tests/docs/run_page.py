@@ -273,7 +273,8 @@ def main():
         except Failure as failure:
             sys.exit(str(failure))
     print(f"{options.page.name}: {count} blocks checked, {reader.mismatches} mismatches")
-    sys.exit(0 if count and not reader.mismatches else 1)
+    # A test that checks nothing is an error. An update may have nothing to do, as on a generated page.
+    sys.exit(0 if (count or options.update) and not reader.mismatches else 1)
 
 
 if __name__ == "__main__":
