@@ -76,7 +76,7 @@ NOTES = {
     "scenario keys": "See [Scenario files](piccolo-toml.md#scenarios).",
     "demo": "See the [overview of the store](../store/overview.md).",
     "node": "See [the configuration file](configuration.md).",
-    "certs": "See [Security](../store/security.md).",
+    "certs": "See [the store's security](../store/security.md), and [TLS](../guide/tls.md) for your own services.",
     "status": "See [Monitoring](../store/monitoring.md).",
     "backup": "See [Recovery and upgrades](../store/recovery.md).",
     "restore": "See [Recovery and upgrades](../store/recovery.md).",

@@ -15,6 +15,7 @@ from workspace import RunTest
 FAILING = 'duration = "3s"\n[node.db]\nrun = "sleep 1000"\n[client.c]\nrun = "sleep 2; echo @fail x: y"\n'
 STORE = ("node", "demo", "status", "member", "backup", "restore")
 NEED_INSTALLATION = ("example",)  # see copy_example_test.py
+EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
 
 
 def examples_of(*program: str) -> dict[str, list[str]]:
@@ -56,7 +57,7 @@ class Simulator(RunTest):
         for program in ([], ["run"]):
             for command, examples in examples_of(*program).items():
                 for line in [] if command.startswith((*STORE, *NEED_INSTALLATION)) else examples:
-                    if line.startswith("piccolo node"):  # it never ends: see Store
+                    if line.split()[1] in ("node", *NEED_INSTALLATION):  # a node never ends: see Store
                         continue
                     self.write("piccolo.toml", FAILING)
                     self.write("queue_test", "#!/bin/sh\n")
@@ -76,6 +77,25 @@ class Simulator(RunTest):
         self.assertIn("`piccolo run`", done.err)
         self.succeed("sim", "--help")
         self.succeed("sim", "--help-all")
+
+    def test_a_file_for_the_built_in_worlds_leads_to_run(self) -> None:
+        for command, *rest in (["sim"], ["replay", "3"], ["shrink", "3"], ["when", "3"], ["debug", "3"], ["diff", "3", "4"]):
+            for option in (["-f", "piccolo.toml"], ["--file", "other.toml"], ["--file=other.toml"]):
+                self.expect(2, [command, *rest, *option], f"unknown option `{option[0]}`; did you mean `piccolo run {command}`?")
+        self.expect(2, ["node", "-f", "piccolo.toml"], "unknown option `-f`; see `piccolo node --help`")
+
+    def test_the_first_help_names_examples_that_exist(self) -> None:
+        names = re.findall(r"(?m)^  piccolo example (\w+)", self.succeed("--help"))
+        self.assertEqual(names, ["hello", "bank"])
+        for name in names:
+            self.assertTrue((EXAMPLES / name).is_dir(), name)
+
+    def test_examples_use_the_current_name_of_kill(self) -> None:
+        self.succeed("run", "init")
+        self.assertRegex(Path("piccolo.toml").read_text(encoding="utf-8"), r'(?m)^kinds = "kill,')
+        for program in ([], ["run"]):
+            for command, examples in examples_of(*program).items():
+                self.assertNotRegex("\n".join(examples), r"--faults \S*\bcrash\b", command)
 
     def test_printed_commands_begin_as_the_user_typed(self) -> None:
         self.write("piccolo.toml", FAILING)

@@ -215,7 +215,7 @@ int run_certs_command(CertsOptions options) {
 
 void add_certs_command(args::Command& app, int& exit_code) {
   args::Command* const command = app.add_subcommand(
-      "certs", "Create a certificate authority (CA) and TLS certificates for a store");
+      "certs", "Create a certificate authority (CA) and TLS certificates for a store or service");
   const auto options = std::make_shared<CertsOptions>();
   command
       ->add_option("MEMBER", options->members,

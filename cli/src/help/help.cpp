@@ -19,6 +19,8 @@ constexpr auto help_table = std::to_array<piccolo::detail::CommandHelp>({
     {"", "",
      "node               # runs a real node, until Ctrl-C\n"
      "sim --seeds 1..20  # runs such nodes in the simulator, with faults\n"
+     "example hello      # copies a C++ node and its simulation test, to start your own\n"
+     "example bank       # copies a replicated state machine\n"
      "run init           # writes piccolo.toml for your own programs; edit it\n"
      "run --seeds 1..20  # tests them\n"
      "run shrink --help  # each command has options and examples"},

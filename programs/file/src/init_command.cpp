@@ -70,7 +70,7 @@ reply=$(timeout 2 redis-cli -e -h db SADD numbers $n) && echo @acked writes $n
 #                                 the history is linearizable
 
 [faults]
-kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists them
+kinds = "kill,power-loss,partition"  # or "all"; `piccolo run sim --help` lists them
 # hosts_max = 1                   # at most this many hosts are faulty at once
 
 # A test suite needs no such lines.

@@ -62,7 +62,6 @@ std::vector<std::string> option_names(const args::Command& app) {
   return names;
 }
 
-// The message about a word that is neither an option nor an argument. It is probably misspelled.
 // The command that takes a TOML file which was given without an option; empty if there is none.
 // Only the file's name is looked at, because the command line is refused anyway.
 std::string command_for_file(const args::Command& app, const args::Command& command,
@@ -83,6 +82,15 @@ std::string command_for_file(const args::Command& app, const args::Command& comm
   return fmt::format("{}", fmt::join(commands, "` or `"));
 }
 
+// Whether `option` names a piccolo.toml, which a simulator command only takes after `piccolo run`.
+bool is_file_option_of_run(const args::Command& app, const args::Command& command,
+                           std::string_view option) {
+  const std::string_view name = option.substr(0, option.find('='));
+  return (name == "-f" || name == "--file") && app.find_subcommand("run") != nullptr &&
+         command.get_option_no_throw("--scenario") != nullptr;
+}
+
+// The message about a word that is neither an option nor an argument. It is probably misspelled.
 std::string explain_leftover(const args::Command& app) {
   const args::Command* const chosen = app.chosen_subcommand();
   const args::Command& command = chosen == nullptr ? app : *chosen;
@@ -96,6 +104,10 @@ std::string explain_leftover(const args::Command& app) {
     const std::string meant = command_for_file(app, command, word);
     return fmt::format("unexpected argument `{}`; {}", word,
                        meant.empty() ? help : fmt::format("did you mean `{}`?", meant));
+  }
+  if (is_file_option_of_run(app, command, word)) {
+    return fmt::format("unknown option `{}`; did you mean `{} run {}`?", word, app.get_name(),
+                       command.get_name());
   }
   const std::vector<std::string> names = option_names(command);
   const std::vector<std::string_view> known(names.begin(), names.end());

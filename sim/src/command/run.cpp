@@ -31,7 +31,7 @@ constexpr std::string_view look_up_group = "See what can be simulated";
 
 constexpr auto simulator_help = std::to_array<piccolo::detail::CommandHelp>({
     {"sim", find_group,
-     "sim --seeds 1..20 --faults crash,partition\n"
+     "sim --seeds 1..20 --faults kill,partition\n"
      "sim --seeds 1..20 --out failures  # also shrinks the failures",
      "--seed --seeds --jobs --time-budget --out --world --scenario --duration --faults"},
     {"merge", find_group,
