@@ -3,7 +3,7 @@ const connection = { host: 'db', keepAlive: 5000 };
 const complain = error => console.log(`error: ${error.message}`);
 const queue = new Queue('poll', { connection }).on('error', complain);
 const run = Math.random().toString(36).slice(2, 8), open = new Set();
-const delay = process.env.PICCOLO_SEED % 5 == 0 ? 25 : 500;
+const delay = process.env.PICCOLO_SEED % 4 == 0 ? 25 : 500;
 function schedule(n) {
   const jobId = `tick-${run}-${n}`;
   open.add(jobId);

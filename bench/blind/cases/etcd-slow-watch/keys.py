@@ -1,4 +1,4 @@
-"""keys.py write | watch, through etcd's JSON gateway. Every fifth seed is busy, as the guide advises."""
+"""keys.py write | watch, through etcd's JSON gateway. Every fourth seed is busy, as in the guide's recipe."""
 
 import base64
 import http.client
@@ -7,7 +7,7 @@ import os
 import sys
 import time
 
-PAUSE = 0.01 if int(os.environ["PICCOLO_SEED"]) % 5 == 0 else 0.2
+PAUSE = 0.01 if int(os.environ["PICCOLO_SEED"]) % 4 == 0 else 0.2
 
 
 def encoded(text: str) -> str:

@@ -39,7 +39,7 @@ static int insert(PGconn* db, int number) {
 
 int main(void) {
   const char* seed = getenv("PICCOLO_SEED");
-  const int pause_ms = seed && strtoull(seed, NULL, 10) % 5 == 0 ? 10 : 200;
+  const int pause_ms = seed && strtoull(seed, NULL, 10) % 4 == 0 ? 10 : 200;
   for (int number = 0;; usleep(1000 * retry_ms)) {
     PGconn* db = PQconnectdb(
         "host=pool port=6432 user=postgres connect_timeout=3 sslmode=disable gssencmode=disable");
