@@ -170,6 +170,33 @@ TEST_CASE("a damaged version in the identity is not taken for a newer one") {
   }
 }
 
+TEST_CASE("a misdirected write that leaves another version is damage, unlike that version alone") {
+  StoreConfig config;
+  config.log_bytes = 2000;
+  for (const std::string_view directory : {"snapshots/", "log/"}) {
+    for (const bool is_damaged : {true, false}) {
+      CAPTURE(directory, is_damaged);
+      ScriptedStore store(3, config);
+      for (int key = 0; key < 20; ++key)
+        REQUIRE(store.ask(0, {"SET", std::to_string(key), std::string(200, 'x')}) == "OK");
+      store.run_for(1s);
+      store.world.kill(2);
+      std::string path;
+      for (const ChangedFile& file : changed_files(take_image_of_process(store.world, 2))) {
+        if (const std::size_t at = file.path.find(directory); at != std::string::npos)
+          path = std::max(path, file.path.substr(at));
+      }
+      edit_file_of(store, 2, path, [is_damaged](std::string& file) {
+        file.replace(15, is_damaged ? 40 : 1, is_damaged ? 40 : 1, '4');
+      });
+      store.world.start(2);
+      store.run_for(4s);
+      CHECK(store.probes["member repaired"] == (is_damaged ? 1 : 0));
+      CHECK((std::exchange(store.error, {}) == Errc::unknown_version) == !is_damaged);
+    }
+  }
+}
+
 TEST_CASE("a store of one member refuses a damaged end, and keeps its files") {
   ScriptedStore store(1);
   REQUIRE(store.ask(0, {"SET", "key", "precious"}) == "OK");

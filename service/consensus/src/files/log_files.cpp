@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cstddef>
 
@@ -9,6 +10,19 @@
 #include "piccolo/core/error.hpp"
 
 namespace piccolo::store {
+namespace {
+
+// A misdirected write can turn the version into another number, but it also destroys the first
+// entry, whose framing is the same in all versions.
+bool is_of_later_version(std::span<const std::byte> content, std::uint32_t segment) {
+  constexpr std::string_view format = "piccolo log  002";
+  if (complaint_about_stored(content, format) != Errc::unknown_version) return false;
+  std::vector<std::byte> as_known(content.begin(), content.end());
+  std::ranges::copy(std::as_bytes(std::span(format)), as_known.begin());
+  return inspect_segment(as_known, segment).first_record != 0;
+}
+
+}  // namespace
 
 std::string segment_path(std::uint32_t segment) {
   return fmt::format("{}/{:010}", log_directory, segment);
@@ -33,8 +47,7 @@ Task<Result<SegmentState>> read_segment_state(Storage& storage, std::uint32_t se
   const std::string path = segment_path(segment);
   const Result<std::vector<std::byte>> content = co_await read_whole_file(storage, path);
   if (!content) co_return failure(content.error());
-  if (complaint_about_stored(*content, "piccolo log  002") == Errc::unknown_version)
-    co_return failure(Errc::unknown_version);
+  if (is_of_later_version(*content, segment)) co_return failure(Errc::unknown_version);
   SegmentState state = inspect_segment(*content, segment);
   // Before the next segment begins, this one is cut at its durable end. That can also remove the
   // traces of a misdirected write, but not its gap.

@@ -170,11 +170,14 @@ Task<Result<void>> SnapshotReader::read_beginning() {
   const Result<std::uint64_t> got = co_await file_.read_at(0, format);
   if (!got) co_return failure(got.error());
   format.resize(*got);
-  if (const std::error_code error = complaint_about_stored(format, snapshot_format))
-    co_return failure(error);
+  const std::error_code complaint = complaint_about_stored(format, snapshot_format);
+  if (complaint == Errc::damaged_data) co_return failure(complaint);
   next_ = format.size();
+  // A misdirected write can turn the version into another number, but it also destroys the first
+  // slice, whose framing is the same in all versions.
   const Result<std::vector<std::byte>> description = co_await next();
   if (!description) co_return failure(description.error());
+  if (complaint) co_return failure(complaint);
   auto snapshot = snapshot_from(*description);
   if (!snapshot) co_return failure(Errc::unknown_version);  // its checksum is right
   snapshot_ = std::move(*snapshot);
