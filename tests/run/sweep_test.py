@@ -138,6 +138,8 @@ class Progress(SweepTest):
     def test_repeated_random_bytes_cause_no_false_alarm(self):
         self.describe("shuffled", ["counting"] * 6)
         self.finish()
+        self.describe("shuffled signed", ["plain"] * 6)
+        self.assertIn("only one pass", " ".join(self.result(0, ["replay", "1"])["sweeps"][0]["remarks"]))
         other = '\n[client.other]\nrun = "python3 -IS suite.py -- counting counting"\nmust_succeed = true\n'
         self.describe("shuffled fixed-keys", MIXED, keys=KEYS + other + KEYS)
         self.assertEqual([each["complete"] for each in self.result(0, FINISH)["sweeps"]], [True, True])

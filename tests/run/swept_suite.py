@@ -24,6 +24,8 @@ class Client:
     def send(self, words):
         if "binary" in TRAITS:
             words = ["SET", "\1" + "\2".join(words), "1"]
+        if "signed" in TRAITS:
+            words = [*words[:-1], str(time.time_ns())]  # no request comes twice
         self.link.sendall(" ".join(words).encode() + b"\r\n")
         reply = self.link.recv(99)
         if not reply:

@@ -50,9 +50,22 @@ void SweepSurvey::replies(ProcessId suite, std::uint64_t id, std::uint64_t reply
   found->replied_at = world_.now();
 }
 
+// A write can have a random name beside something that never repeats, such as the time in a signed
+// request. So its words count too. Short ones would repeat by chance.
 void SweepSurvey::wrote_bytes(ProcessId suite, std::string_view bytes) {
+  constexpr std::size_t word_size_min = 4;
   std::optional<Pass>& pass = suites_.at(suite).running;
-  if (pass && tries_same_order_) pass->writes.insert(site_hash(bytes));
+  if (!pass || !tries_same_order_) return;
+  pass->writes.insert(site_hash(bytes));
+  const auto is_in_word = [](char each) {
+    return (each >= '0' && each <= '9') || (each >= 'a' && each <= 'z') ||
+           (each >= 'A' && each <= 'Z');
+  };
+  while (!bytes.empty()) {
+    const std::string_view word(bytes.begin(), std::ranges::find_if_not(bytes, is_in_word));
+    if (word.size() >= word_size_min) pass->writes.insert(site_hash(word));
+    bytes.remove_prefix(std::max<std::size_t>(word.size(), 1));
+  }
 }
 
 void SweepSurvey::program_exited(ProcessId process, int code) {

@@ -29,7 +29,7 @@ class SweepSurvey final : public Observer, SuiteRequests::Listener {
   struct Pass {
     std::vector<SuiteRequest> requests = {};
     SuitePasses::Results results = {};
-    std::set<std::uint64_t> writes = {};  // their hashes; only if it tries `same_order`
+    std::set<std::uint64_t> writes = {};  // hashes of them and their words, for `same_order`
     std::uint64_t calls = 0;
     bool has_passed = false;
   };
