@@ -166,6 +166,12 @@ class Recovery(SweepTest):
         self.assertEqual(piccolo("replay", "repro.toml").out.count("setup begins"), 1)
         self.expect(1, ["replay", "repro.toml"], "failed `tests reconnects`")
 
+    def test_the_pauses_do_not_take_a_seed_to_its_time_limit(self):
+        # The node only works once a suite has been paused.
+        self.write("busy.py", "import time\ntime.sleep(55)\nwhile True:\n    sum(range(10**6))\n    time.sleep(0.001)\n")
+        self.describe("stays-closed", ["plain"] * 8, top='passes = 2\n[node.busy]\nrun = "python3 -IS busy.py"\nready = "true"')
+        self.assertNotIn("recover", self.expect(0, ["--seeds", "1..1", "--seed-timeout", "3s", *QUICK]))
+
     def test_a_circuit_breaker_is_neither(self):
         for traits in ("breaker", "breaker slow", "fixture"):
             with self.subTest(traits):

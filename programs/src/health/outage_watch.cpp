@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/os/busy_thread.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
@@ -34,12 +35,31 @@ bool is_lasting(const BegunFault& fault) noexcept {
   return fault.kind != FaultKind::hup && fault.until > fault.from;
 }
 
+// Idle servers use CPU time during the pauses. A run that can only cause a warning must not take
+// its seed to the time limit, so it ends when the campaign asks why that seed takes so long.
+class PauseLimit final : public Observer {
+ public:
+  explicit PauseLimit(sim::Simulation& simulation) : simulation_(simulation) {
+    simulation.world().add_observer(*this);
+  }
+
+ private:
+  void settled() override {
+    const os::BusyThread* const busy = os::BusyThread::of_worker;
+    if (busy != nullptr && busy->is_wanted && !simulation_.world().failure())
+      simulation_.timed_out("the pauses end", "they have taken half of the seed's time limit");
+  }
+
+  sim::Simulation& simulation_;
+};
+
 }  // namespace
 
 OutageWatch::OutageWatch(sim::Simulation& simulation, const HealthFacts& facts)
     : simulation_(simulation), facts_(facts), outage_(simulation.facts().outage) {
   if (outage_ == nullptr || outage_->stage != Outage::Stage::pause || !outage_->suspicion) return;
   const Outage::Suspicion& suspicion = *outage_->suspicion;
+  if (!suspicion.is_promised) simulation.keep<PauseLimit>(simulation);
   const auto client =
       std::ranges::find(facts.processes.clients, suspicion.suite, &RunProcesses::Client::run);
   client->steering->after_reading = [&simulation, from = suspicion.from,
