@@ -144,8 +144,7 @@ E   refused</failure></testcase></testsuite>""")
         self.describe("ctest --output-junit junit.xml")
         self.expect(1, [*ONE, *OUTAGE], "FAIL: 14")
         self.describe("ctest --output-junit junit.xml --test-output-size-failed 99")
-        self.expect(0, [*ONE, *OUTAGE], "warning: CTest has cut the output of a failed case of tests")
-        self.expect(6, [*ONE, *OUTAGE, "--strict"], "CTest has cut the output")
+        self.expect(0, [*ONE, *OUTAGE, "--strict"], "CTest has cut the output of a failed case of tests")
 
     def test_an_uncaught_exception_names_its_key(self):
         self.write("case.cpp", '#include <cstdlib>\n#include <stdexcept>\n'

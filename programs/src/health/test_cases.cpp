@@ -186,11 +186,10 @@ void TestCases::warn_of_doubt(const RunProcesses::Client& client, const FailedCa
 
 void TestCases::warn_of_cut_output(const RunProcesses::Client& client) {
   if (!cut_outputs_.insert(client.section).second) return;
-  simulation_.expect_in_some_run(
+  simulation_.warn_with_seed(
       fmt::format("CTest has cut the output of a failed case of {}, and the part that it removed "
                   "can have a wrong answer; {}",
-                  client.section, cure_for_cut_output),
-      [] { return false; });
+                  client.section, cure_for_cut_output));
 }
 
 std::string TestCases::invariant_of(const RunProcesses::Client& client,
