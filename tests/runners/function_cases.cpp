@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
+#include <sstream>
 #include <stdexcept>
 #include <thread>
 
@@ -180,7 +181,22 @@ int runs_a_test() {
   utf::test_case* const test =
       utf::make_test_case([] { SOFT(is_configured()); }, "own", __FILE__, __LINE__);
   test->p_default_status.value = utf::test_unit::RS_ENABLED;
+  static std::ostringstream log;
+  utf::unit_test_log.add_format(utf::OF_XML);
+  utf::unit_test_log.set_threshold_level(utf::OF_XML, utf::log_all_errors);
+  utf::unit_test_log.set_stream(utf::OF_XML, log);
+  utf::unit_test_log.configure();
   utf::framework::run(test);
+  SOFT(log.str().ends_with("</TestLog>"));
+  return fails();
+}
+#endif
+
+#ifdef WITH_DOCTEST
+int has_own_handler() {
+  doctest::Context context;
+  context.setAsDefaultForAssertsOutOfTestCases();
+  context.setAssertHandler([](const doctest::AssertData&) { std::abort(); });
   return fails();
 }
 #endif
@@ -203,6 +219,9 @@ FUNCTIONS_TEST {
 #endif
 #ifdef WITH_BOOST_TEST
   expect_failure(as_client(&runs_a_test), "c", "owner == \"bob\"");
+#endif
+#ifdef WITH_DOCTEST
+  SOFT(run(as_client(&has_own_handler)).violation.value_or(sim::Violation()).invariant == "crash");
 #endif
   // The framework does not catch it.
   SOFT(run(as_client(&throws)).violation.value_or(sim::Violation()).invariant == "crash");

@@ -155,14 +155,19 @@ class Interrupter final : public utf::test_observer {
 
 // If the function runs tests itself, Boost.Test takes that for a nested run, and does not create
 // the global configurations. So at the first test, this begins a full run, and interrupts it again.
+// Nor does a nested run end the logs, although some formats, such as JUnit, are only written then.
 class Configurator final : public utf::test_observer {
  public:
   explicit Configurator(const utf::test_case* empty) : empty_(empty) {
     utf::framework::register_observer(*this);
   }
 
+  void test_start(utf::counter_t, utf::test_unit_id id) override {
+    is_full_run_ = is_full_run_ || id != empty_->p_id;
+  }
   void test_unit_start(const utf::test_unit& unit) override {
     if (&unit == empty_) throw Interrupter::Interruption();
+    if (outermost_ == nullptr) outermost_ = &unit;
     if (std::exchange(has_configured_, true)) return;
     try {
       utf::framework::run(empty_, false);
@@ -170,8 +175,16 @@ class Configurator final : public utf::test_observer {
     }
   }
 
+  void test_unit_finish(const utf::test_unit& unit, unsigned long /*microseconds*/) override {
+    if (&unit != outermost_) return;
+    outermost_ = nullptr;
+    if (!std::exchange(is_full_run_, false)) utf::unit_test_log_t::instance().test_finish();
+  }
+
  private:
   const utf::test_case* empty_;
+  const utf::test_unit* outermost_ = nullptr;  // of the run that the function has begun
+  bool is_full_run_ = false;                   // that run is not nested, so it ends the logs itself
   bool has_configured_ = false;
 };
 
