@@ -138,6 +138,8 @@ class Progress(SweepTest):
     def test_repeated_random_bytes_cause_no_false_alarm(self):
         self.describe("shuffled", ["counting"] * 6)
         self.finish()
+        self.describe("shuffled signed", ["plain"] * 6)
+        self.assertIn("only one pass", " ".join(self.result(0, ["replay", "1"])["sweeps"][0]["remarks"]))
         other = '\n[client.other]\nrun = "python3 -IS suite.py -- counting counting"\nmust_succeed = true\n'
         self.describe("shuffled fixed-keys", MIXED, keys=KEYS + other + KEYS)
         self.assertEqual([each["complete"] for each in self.result(0, FINISH)["sweeps"]], [True, True])
@@ -163,6 +165,12 @@ class Recovery(SweepTest):
         self.expect(0, ["shrink", "1", "-o", "repro.toml"])
         self.assertEqual(piccolo("replay", "repro.toml").out.count("setup begins"), 1)
         self.expect(1, ["replay", "repro.toml"], "failed `tests reconnects`")
+
+    def test_the_pauses_do_not_take_a_seed_to_its_time_limit(self):
+        # The node only works once a suite has been paused.
+        self.write("busy.py", "import time\ntime.sleep(55)\nwhile True:\n    sum(range(10**6))\n    time.sleep(0.001)\n")
+        self.describe("stays-closed", ["plain"] * 8, top='passes = 2\n[node.busy]\nrun = "python3 -IS busy.py"\nready = "true"')
+        self.assertNotIn("recover", self.expect(0, ["--seeds", "1..1", "--seed-timeout", "3s", *QUICK]))
 
     def test_a_circuit_breaker_is_neither(self):
         for traits in ("breaker", "breaker slow", "fixture"):
