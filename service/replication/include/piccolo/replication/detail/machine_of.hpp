@@ -36,9 +36,10 @@ std::string encoded_reply(const Call& call) {
     call();
     return {};
   } else {
-    const Reply reply = call();
+    Reply reply = call();
     try {
-      return rpc::Codec<Reply>::encode(reply);
+      // NOLINTNEXTLINE(performance-move-const-arg): a user's codec may take it by value
+      return rpc::Codec<Reply>::encode(std::move(reply));
     } catch (const rpc::detail::TooDeep&) {
       return "\xff";  // no client can decode it, so this fails one request instead of the group
     }
@@ -208,11 +209,11 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     return functions.at(request - sizeof...(Commands))(state_, body);
   }
   std::optional<Duration> next_timer() const override {
-    if constexpr (HasTimers<M> && HasTimerFunctions<M>) return state_.next_timer();
+    if constexpr (RunsTimers<M>) return state_.next_timer();
     return std::nullopt;
   }
   void on_timer([[maybe_unused]] const Context& context) override {
-    if constexpr (HasTimers<M> && HasTimerFunctions<M>) state_.on_timer(context);
+    if constexpr (RunsTimers<M>) state_.on_timer(context);
   }
   void upgrade([[maybe_unused]] std::uint32_t version) override {
     if constexpr (HasUpgrade<M>) state_.upgrade(version);

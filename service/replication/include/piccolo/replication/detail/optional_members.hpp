@@ -61,18 +61,22 @@ concept HasTimerFunctions = requires(const M& constant, M& machine, const Contex
   { constant.next_timer() } -> std::convertible_to<std::optional<Duration>>;
   { machine.on_timer(context) } -> std::same_as<void>;
 };
+template <class M>
+concept RunsTimers = HasTimers<M> && HasTimerFunctions<M>;
 template <class M, class Q>
 concept HasCondition = requires(const M& machine, const Q& query) {
   { machine.can_answer(query) } -> std::same_as<bool>;
 };
 
 // If `M` has one of these names in any form, even a private or overloaded one, it is ambiguous in
-// `BothNames<M>`.
+// `BothNames<M>`. A virtual destructor could be `final`, which would forbid deriving from `M`.
 struct OptionalNames {
   int upgrade, snapshot, restore;
 };
 template <class M>
-struct BothNames : std::conditional_t<std::is_final_v<M>, std::tuple<>, M>, OptionalNames {};
+concept CanBeBase = std::is_class_v<M> && !std::is_final_v<M> && !std::has_virtual_destructor_v<M>;
+template <class M>
+struct BothNames : std::conditional_t<CanBeBase<M>, M, std::tuple<>>, OptionalNames {};
 
 template <class M>
 concept NamesUpgrade = requires { &M::upgrade; } || !requires { &BothNames<M>::upgrade; };
@@ -80,6 +84,17 @@ template <class M>
 concept NamesSnapshot = requires { &M::snapshot; } || !requires { &BothNames<M>::snapshot; };
 template <class M>
 concept NamesRestore = requires { &M::restore; } || !requires { &BothNames<M>::restore; };
+
+// Nothing is deduced from braces, so these do not instantiate an unrelated template of the user's.
+template <class M, class R>
+concept HasPlainCondition = requires(const M& machine, const R& request) {
+  machine.can_answer({request});
+  static_cast<bool (M::*)(const R&) const>(&M::can_answer);
+};
+template <class M>
+concept HasPlainTimerFunctions = requires(M& machine, const Context& context) {
+  machine.on_timer({context});
+} && HasTimerFunctions<M>;
 
 // Whether something that is named like a constant of the library is ordinary data of `T`.
 template <class T, class Pointer>
@@ -98,9 +113,7 @@ bool is_ordinary_data([[maybe_unused]] Pointer member) {
 
 template <class M, class R>
 void add_near_misses_of_request([[maybe_unused]] std::vector<std::string>& warnings) {
-  // The cast compares the parameter's type, so it does not instantiate a template of the user's.
-  if constexpr (!IsWatch<R> &&
-                requires { static_cast<bool (M::*)(const R&) const>(&M::can_answer); }) {
+  if constexpr (!IsWatch<R> && HasPlainCondition<M, R>) {
     warnings.push_back("`can_answer` is never called for `" + std::string(R::name) +
                        "`; give that query a `static constexpr replication::Watch watch{};`");
   }
@@ -132,7 +145,7 @@ std::vector<std::string> near_misses_of() {
           "it in `fields()` if it is data");
     }
   }
-  if constexpr (!HasTimers<M> && HasTimerFunctions<M>) {
+  if constexpr (!HasTimers<M> && HasPlainTimerFunctions<M>) {
     warnings.emplace_back(
         "`on_timer` is never called; add a `static constexpr replication::Timers timers{};`");
   }
