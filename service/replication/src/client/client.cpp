@@ -44,7 +44,8 @@ Task<void> ClientBase::Impl::run() {
   const std::unique_ptr<detail::Router, decltype(stop)> started(&router);
   router.start(tasks);
   co_await proposer.keep_releasing();
-  if (tasks.exception() == nullptr) {
+  // A node that is being stopped has a deadline, and its group may be stopping too.
+  if (tasks.exception() == nullptr && !env_.executor.is_stopping()) {
     Fiber* const fiber = co_await this_fiber();
     fiber->retract_cancel();
     co_await proposer.release_large_replies(std::chrono::milliseconds(200));

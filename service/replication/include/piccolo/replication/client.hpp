@@ -81,7 +81,8 @@ class ClientBase {
   ClientBase& operator=(const ClientBase&) = delete;
 
   // Keeps the members connected until it is canceled. Requests only work while it runs. If the
-  // group still keeps a large reply for this client, it then takes up to 200 ms to release that.
+  // group still keeps a large reply for this client, it then takes up to 200 ms to release that,
+  // unless the node is stopping.
   Task<void> run();
   // Lets the group forget this client now, instead of after `session_timeout`. It does nothing
   // while a command is open, and a later command opens a new session.
