@@ -160,6 +160,11 @@ class Node(StoreTest):
         node.terminate()
         self.assertEqual(node.wait(), 0)
         self.assertIn("has 2 keys", piccolo("backup", "--directory", data, "-o", saved).out)
+        vote = self.folder / "data/vote"
+        kept = vote.rename(self.folder / "vote")
+        vote.symlink_to("vote")  # even root cannot read this
+        self.assertIn("has 2 keys", piccolo("backup", "--directory", data, "-o", saved).out)
+        kept.replace(vote)
         self.assertIn("must not change; choose another location with --directory", piccolo("restore", data, "--directory", data).err)
         self.assertIn("must not change", piccolo("restore", data, "--directory", data + "/new").err)
         (self.folder / "empty").mkdir()

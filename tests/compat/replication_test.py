@@ -9,6 +9,7 @@ LEDGER is a9fb6d2e/ledger.cpp, with which 0.6.0 wrote a9fb6d2e/samples/ledger.ta
 * expected.json, with the content of all these, and the first frames that two members sent to each other."""
 
 import json
+import os
 import shutil
 import socket
 import struct
@@ -198,6 +199,24 @@ class ReplicationTest(unittest.TestCase):
         self.assertEqual(self.group.nodes[5].wait(TIMEOUT), 0)
         self.group.start(5, [5], version=1)
         self.group.wait_until("the restored member led again", lambda: status(5).get("role") == "leader")
+
+    def test_a_backup_in_the_directory_of_a_member(self):
+        self.start_version_1()
+        (self.group.root / "n5/backups").mkdir()
+        for member, path in enumerate(("n5/backup", "n5/1800000000", "n5/backups/vote"), 6):
+            self.tell("backup", path)
+            self.restore(path, member)
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root gives the restored files to the owner of the directory")
+    def test_a_restore_by_root_that_may_not_change_owners(self):
+        directory = self.group.root / "n5"
+        directory.mkdir()
+        os.chown(directory, 65534, 65534)
+        subprocess.run(["setpriv", "--bounding-set", "-chown", "--inh-caps", "-chown", self.group.program, "restore", "backup-2",
+                        "--directory", "n5", "--address", address(5)], cwd=self.group.root, capture_output=True, check=True)
+        self.group.start(5, [5])
+        self.group.wait_until_ready()
+        self.assert_state(5, self.expected["backup-2"])
 
     def test_tls(self):
         self.restore("backup-2", 7)

@@ -13,8 +13,11 @@
 #include <cstdlib>
 #include <memory>
 #include <system_error>
+#include <vector>
 
+#include "files/log_files.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/consensus/detail/snapshot_names.hpp"
 #include "piccolo/core/error.hpp"
 
 namespace piccolo::consensus {
@@ -34,8 +37,11 @@ void copy_stopped_member(const fs::path& directory, const fs::path& to) {
   const OpenDirectory lock(::opendir(directory.c_str()));
   std::error_code error;
   if (!lock || ::flock(::dirfd(lock.get()), LOCK_SH | LOCK_NB) != 0) error = errno_code();
-  constexpr std::array<std::string_view, 4> names{"log", "snapshots", "vote",
-                                                  ServerFiles::log_end_path};
+  // The data does not depend on the vote, so a disk that cannot read it is no obstacle.
+  std::error_code ignored;
+  if (!error && !fs::copy_file(directory / "vote", to / "vote", ignored))
+    fs::remove(to / "vote", ignored);
+  constexpr std::array<std::string_view, 3> names{"log", "snapshots", ServerFiles::log_end_path};
   for (const std::string_view name : names) {
     if (error || !fs::exists(directory / name, error)) continue;
     if (fs::is_directory(directory / name, error)) fs::create_directory(to / name, error);
@@ -70,6 +76,26 @@ std::string explain_salvage(const std::error_code& why, const Remains& salvaged,
     return fmt::format("{}; use the version of {} that wrote it", what, terms.program);
   if (why == std::errc::no_space_on_device) return what + "; free some space for a copy";
   return what + "; use the directory of another member, or a backup";
+}
+
+// The member may have got its directory from an option, so it is recognised by its files. Returns
+// the entry of that directory which is `file` or contains it, for each member above `file`.
+std::vector<fs::path> entries_of_members_above(const std::string& file) {
+  std::vector<fs::path> entries;
+  std::error_code ignored;
+  for (fs::path entry = fs::weakly_canonical(fs::absolute(file, ignored), ignored);
+       entry.has_relative_path(); entry = entry.parent_path()) {
+    if (fs::is_directory(entry.parent_path() / "log", ignored) &&
+        fs::is_regular_file(entry.parent_path() / "identity", ignored))
+      entries.push_back(entry);
+  }
+  return entries;
+}
+
+BadPath must_not_change(const fs::path& target, const fs::path& kept, std::string_view option) {
+  return BadPath(fmt::format(
+      "cannot write to `{}`, because `{}` must not change; choose another location with {}",
+      one_line(target.string()), one_line(kept.string()), option));
 }
 
 }  // namespace
@@ -124,21 +150,27 @@ void require_outside(const fs::path& target, const fs::path& directory, std::str
                               terms.directory));
   }
   const fs::path inner = fs::weakly_canonical(fs::absolute(target), error);
-  if (std::ranges::mismatch(outer, inner).in1 != outer.end()) return;
-  throw BadPath(fmt::format(
-      "cannot write to `{}`, because `{}` must not change; choose another location with {}",
-      one_line(target.string()), one_line(directory.string()), option));
+  if (std::ranges::mismatch(outer, inner).in1 == outer.end())
+    throw must_not_change(target, directory, option);
 }
 
-// The member may have got its directory from an option, so it is recognised by its files.
 void require_outside_of_members(const std::string& file, std::string_view option) {
-  std::error_code ignored;
-  fs::path directory = fs::weakly_canonical(fs::absolute(file, ignored), ignored);
-  while (directory.has_relative_path()) {
-    directory = directory.parent_path();
-    if (fs::is_directory(directory / "log", ignored) &&
-        fs::is_regular_file(directory / "identity", ignored))
-      require_outside(file, directory, option, Terms());
+  const std::vector<fs::path> entries = entries_of_members_above(file);
+  if (!entries.empty()) throw must_not_change(file, entries.front().parent_path(), option);
+}
+
+void require_no_file_of_members(const std::string& file, std::string_view option) {
+  constexpr std::array<std::string_view, 8> names{"identity",
+                                                  "identity.new",
+                                                  "vote",
+                                                  store::log_directory,
+                                                  ServerFiles::log_end_path,
+                                                  store::snapshots_folder,
+                                                  ServerFiles::damaged_path,
+                                                  store::moving_directory};
+  for (const fs::path& entry : entries_of_members_above(file)) {
+    if (std::ranges::count(names, entry.filename().string()) > 0)
+      throw must_not_change(file, entry, option);
   }
 }
 

@@ -122,7 +122,7 @@ Task<void> ClientCommand::change_members(ClientBase& client) const {
 
 Task<void> ClientCommand::backup(ClientBase& client) const {
   const std::string& path = arguments_.text("output");
-  consensus::require_outside_of_members(path, "--output");
+  consensus::require_no_file_of_members(path, "--output");
   os::FileReplacement file(path, {.mode = 0600});
   std::uint64_t bytes = 0;
   const auto write = [&](std::string_view part) {

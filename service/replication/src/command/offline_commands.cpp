@@ -129,14 +129,16 @@ int restore_command(const Arguments& arguments, const MachineType& type) {
     world.start(0, [&restoration](Env& env) { return restoration.run(env); });
     world.run();
   }
-  if (restoration.complaint.empty()) {
-    if (const Result<void> given = consensus::give_to_owner(directory); !given)
-      restoration.complaint =
-          "cannot be given to the directory's owner: " + error_name(given.error());
-  }
   if (!restoration.complaint.empty()) {
     consensus::remove_content(directory);
     throw std::runtime_error(fmt::format("{} {}", source, restoration.complaint));
+  }
+  // In a container, root may lack that capability, and the member may run as root too.
+  if (const Result<void> given = consensus::give_to_owner(directory); !given) {
+    fmt::print(stderr,
+               "warning: the files cannot be given to the owner of `{}`: {}; if the member runs as "
+               "that user, change their owner first\n",
+               directory.string(), given.error().message());
   }
   fmt::print("{}", report);
   restoration.print_result(directory);

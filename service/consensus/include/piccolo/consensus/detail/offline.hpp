@@ -55,6 +55,8 @@ void require_outside(const std::filesystem::path& target, const std::filesystem:
                      std::string_view option, const Terms& terms);
 // The same for the directory of any member that contains `file`.
 void require_outside_of_members(const std::string& file, std::string_view option);
+// Like that, but `file` may be in such a directory, beside the files and directories of the member.
+void require_no_file_of_members(const std::string& file, std::string_view option);
 
 // False for `lost+found`, which a new file system has.
 bool is_content(const std::filesystem::directory_entry& entry);
