@@ -50,6 +50,9 @@ class Member(StoreTest):
             done = piccolo(command, *to, member, "--timeout", "60s")
             self.assertEqual(done.code, 0, done)
             self.assertIn(f"{member} {result}", done.out)
+        for timeout in ("60", "+60", " 60", "0x3c", "5m"):
+            done = piccolo("member", "lead", f"127.0.0.1:{first}", f"127.0.0.1:{first_client}", "--timeout", timeout)
+            self.assertEqual(done.code, 0, done)
         for timeout in ("500ms", "25h", "0", "soon"):
             self.refuse(["add-member", member, *to, "--timeout", timeout], "--timeout", "from 1 to 86400")
         for words in (["--to", "host"], ["--to"], ["--identity"]):

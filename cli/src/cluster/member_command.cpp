@@ -4,6 +4,7 @@
 
 #include <cstdio>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "cluster/member_change.hpp"
@@ -22,9 +23,12 @@ struct MemberOptions {
   std::string timeout = "60";
 };
 
-// A replicated service needs a unit, so that is accepted too.
+// A number of seconds in any of CLI11's spellings, or a time with a unit, as for a replicated
+// service. Returns 0 for anything else.
 Duration timeout_in(const std::string& text) {
-  return parse_duration(text + "s").value_or(parse_duration(text).value_or(Duration(0)));
+  if (const std::optional<unsigned> seconds = args::unsigned_in(text))
+    return std::chrono::seconds(*seconds);
+  return parse_duration(text).value_or(Duration(0));
 }
 
 std::string check_timeout(const std::string& text) {

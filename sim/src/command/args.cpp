@@ -55,6 +55,11 @@ class HelpFormatter final : public CLI::Formatter {
 
 }  // namespace
 
+std::optional<unsigned> unsigned_in(const std::string& text) {
+  unsigned number = 0;
+  return CLI::detail::lexical_cast(text, number) ? std::optional(number) : std::nullopt;
+}
+
 Option* Option::type_name(const std::string& name) {
   option_->type_name(name);
   return this;

@@ -27,6 +27,9 @@ struct SyntaxError : std::runtime_error {
 // Thrown by the callback of an option that has done all the work, as `--version` does.
 struct Finished : std::exception {};
 
+// Reads a number as an option of this type does, so `+60` and `0x3c` are numbers too.
+std::optional<unsigned> unsigned_in(const std::string& text);
+
 // An option, a flag or a positional argument. It lives as long as its command.
 class Option {
  public:
