@@ -158,6 +158,14 @@ TEST_CASE("`status` fails for separate groups of 0.6.0, which have no id") {
   expect_problem(status_of(group), "does not belong to the group that n1:7001 leads");
 }
 
+TEST_CASE("`status` of a group of 0.6.0 has the word `leader` only in the leader's line") {
+  std::vector<Status> group = healthy_group();
+  for (Status& status : group) status.group = 0;
+  const std::string text = status_of(group).text();
+  CHECK(text.ends_with("because n1:7001 was built with an earlier Piccolo\n"));
+  CHECK(text.find("leader") == text.rfind("leader"));
+}
+
 TEST_CASE("`status` of a follower asks the leader about the other members") {
   std::vector<Status> group = healthy_group();
   GroupStatus status = status_of({group[1]});

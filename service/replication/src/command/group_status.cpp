@@ -150,7 +150,9 @@ std::string GroupStatus::text() const {
         "group {}, format {} of {}{}\n", id_of(*known), known->format, known->newest_format,
         known->held_back.empty() ? "" : ", not upgraded because " + one_line(known->held_back));
   } else if (known != nullptr) {
-    text += "format 1, not upgraded because the leader was built with an earlier Piccolo\n";
+    // Scripts for 0.6.0 find the leader's line by that word, so this line avoids it.
+    text += fmt::format("format 1, not upgraded because {} was built with an earlier Piccolo\n",
+                        one_line(known->address));
   }
   if (are_timers_stopped()) text += "no timer runs until the group uses format 2\n";
   for (const std::string& problem : problems()) text += one_line(problem) + "\n";
