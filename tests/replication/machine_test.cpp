@@ -1,5 +1,7 @@
 // Unusual state machines: deep ones, ones with views, and ones whose optional members do not fit.
 
+#include <cstdint>
+#include <cstdlib>
 #include <map>
 #include <memory>
 #include <string>
@@ -71,6 +73,29 @@ struct Chain {
     return reply;
   }
 };
+
+// Records where the stack was when it was last encoded or decoded.
+struct Shrub {
+  static constexpr std::string_view name = "Shrub";
+  using Commands = std::tuple<>;
+  using Queries = std::tuple<>;
+
+  Branch root;
+  std::intptr_t frame = 0;
+  auto fields() {
+    frame = reinterpret_cast<std::intptr_t>(__builtin_frame_address(0));
+    return std::tie(root);
+  }
+};
+
+TEST_CASE("a recursive state that is not deep needs no stack of its own") {
+  const auto here = reinterpret_cast<std::intptr_t>(__builtin_frame_address(0));
+  replication::detail::MachineOf<Shrub> machine;
+  const std::string slice = machine.snapshot(false)();
+  CHECK(std::abs(machine.state().frame - here) < 100'000);
+  CHECK(machine.restore(slice, false));
+  CHECK(std::abs(machine.state().frame - here) < 100'000);
+}
 
 TEST_CASE("a state that is nested 20,000 deep is compared, saved, sent and loaded") {
   Lab lab(3);

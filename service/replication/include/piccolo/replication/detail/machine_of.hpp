@@ -226,8 +226,13 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
         return [cursor = std::make_shared<Cursor>(state_.snapshot())] { return (*cursor)(); };
     }
     std::string whole;
-    if constexpr (rpc::detail::HasFields<M>)
-      with_enough_stack([&] { rpc::detail::put(whole, state_, rpc::detail::unlimited_depth); });
+    if constexpr (rpc::detail::HasFields<M>) {
+      at_any_depth([&](unsigned depth) {
+        whole.clear();
+        rpc::detail::put(whole, state_, depth);
+        return true;
+      });
+    }
     return [bytes = std::move(whole)]() mutable { return std::exchange(bytes, {}); };
   }
   bool restore([[maybe_unused]] std::string_view slice, bool is_sliced) override {
@@ -235,24 +240,31 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
       if (is_sliced) state_.restore(slice);
     }
     if constexpr (rpc::detail::HasFields<M>) {
-      rpc::detail::CborReader reader(slice);
-      bool is_read = false;
-      const auto read = [&] {
-        is_read = rpc::detail::get(reader, state_, rpc::detail::unlimited_depth);
+      const auto read = [&](unsigned depth) {
+        rpc::detail::CborReader reader(slice);
+        return rpc::detail::get(reader, state_, depth) && reader.is_at_end();
       };
-      if (!is_sliced) with_enough_stack(read);
-      if (!is_sliced) return is_read && reader.is_at_end();
+      if (!is_sliced) return at_any_depth(read);
     }
     return is_sliced && HasSlices<M>;
   }
 
  private:
-  template <class Function>
-  static void with_enough_stack(const Function& function) {
+  // Mapping a large stack takes longer than encoding a small state. So a recursive state only gets
+  // one after `attempt` has failed within the usual limit on nesting.
+  template <class Attempt>
+  static bool at_any_depth(const Attempt& attempt) {
     if constexpr (makeup_of<M>().is_deep) {
-      call_on_large_stack(function);
+      bool is_done = false;
+      try {
+        is_done = attempt(0);
+      } catch (const rpc::detail::TooDeep&) {
+        is_done = false;
+      }
+      if (!is_done) call_on_large_stack([&] { is_done = attempt(rpc::detail::unlimited_depth); });
+      return is_done;
     } else {
-      function();
+      return attempt(rpc::detail::unlimited_depth);
     }
   }
   static consteval bool has_distinct_names() {
