@@ -36,9 +36,10 @@ std::string encoded_reply(const Call& call) {
     call();
     return {};
   } else {
-    const Reply reply = call();
+    Reply reply = call();
     try {
-      return rpc::Codec<Reply>::encode(reply);
+      // NOLINTNEXTLINE(performance-move-const-arg): a user's codec may take it by value
+      return rpc::Codec<Reply>::encode(std::move(reply));
     } catch (const rpc::detail::TooDeep&) {
       return "\xff";  // no client can decode it, so this fails one request instead of the group
     }
@@ -208,11 +209,11 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
     return functions.at(request - sizeof...(Commands))(state_, body);
   }
   std::optional<Duration> next_timer() const override {
-    if constexpr (HasTimers<M> && HasTimerFunctions<M>) return state_.next_timer();
+    if constexpr (RunsTimers<M>) return state_.next_timer();
     return std::nullopt;
   }
   void on_timer([[maybe_unused]] const Context& context) override {
-    if constexpr (HasTimers<M> && HasTimerFunctions<M>) state_.on_timer(context);
+    if constexpr (RunsTimers<M>) state_.on_timer(context);
   }
   void upgrade([[maybe_unused]] std::uint32_t version) override {
     if constexpr (HasUpgrade<M>) state_.upgrade(version);
@@ -225,8 +226,13 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
         return [cursor = std::make_shared<Cursor>(state_.snapshot())] { return (*cursor)(); };
     }
     std::string whole;
-    if constexpr (rpc::detail::HasFields<M>)
-      with_enough_stack([&] { rpc::detail::put(whole, state_, rpc::detail::unlimited_depth); });
+    if constexpr (rpc::detail::HasFields<M>) {
+      at_any_depth([&](unsigned depth) {
+        whole.clear();
+        rpc::detail::put(whole, state_, depth);
+        return true;
+      });
+    }
     return [bytes = std::move(whole)]() mutable { return std::exchange(bytes, {}); };
   }
   bool restore([[maybe_unused]] std::string_view slice, bool is_sliced) override {
@@ -234,24 +240,31 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
       if (is_sliced) state_.restore(slice);
     }
     if constexpr (rpc::detail::HasFields<M>) {
-      rpc::detail::CborReader reader(slice);
-      bool is_read = false;
-      const auto read = [&] {
-        is_read = rpc::detail::get(reader, state_, rpc::detail::unlimited_depth);
+      const auto read = [&](unsigned depth) {
+        rpc::detail::CborReader reader(slice);
+        return rpc::detail::get(reader, state_, depth) && reader.is_at_end();
       };
-      if (!is_sliced) with_enough_stack(read);
-      if (!is_sliced) return is_read && reader.is_at_end();
+      if (!is_sliced) return at_any_depth(read);
     }
     return is_sliced && HasSlices<M>;
   }
 
  private:
-  template <class Function>
-  static void with_enough_stack(const Function& function) {
+  // Mapping a large stack takes longer than encoding a small state. So a recursive state only gets
+  // one after `attempt` has failed within the usual limit on nesting.
+  template <class Attempt>
+  static bool at_any_depth(const Attempt& attempt) {
     if constexpr (makeup_of<M>().is_deep) {
-      call_on_large_stack(function);
+      bool is_done = false;
+      try {
+        is_done = attempt(0);
+      } catch (const rpc::detail::TooDeep&) {
+        is_done = false;
+      }
+      if (!is_done) call_on_large_stack([&] { is_done = attempt(rpc::detail::unlimited_depth); });
+      return is_done;
     } else {
-      function();
+      return attempt(rpc::detail::unlimited_depth);
     }
   }
   static consteval bool has_distinct_names() {
