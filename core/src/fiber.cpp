@@ -34,7 +34,10 @@ Fiber::Fiber(Executor& executor, FiberOwner& owner, Task<void> outermost, std::u
 }
 
 Fiber::~Fiber() {
-  PICCOLO_ASSERT(executor_.current_ != this, "a fiber destroyed itself while it was running");
+  PICCOLO_ASSERT(executor_.current_ != this,
+                 "a fiber destroyed itself while it was running: a task or handler must not "
+                 "destroy its own `Scope`, server or peer set; cancel the task instead, and "
+                 "destroy the object after it has ended");
   outermost_.self.destroy();
   if (queued()) executor_.ready_.erase(*this);
   (all_previous_ != nullptr ? all_previous_->all_next_ : executor_.all_fibers_) = all_next_;

@@ -1,7 +1,7 @@
 piccolo_test(replication_tests
-  SOURCES command_test.cpp feature_mistakes_test.cpp group_test.cpp leader_task_test.cpp machine_test.cpp mistakes_test.cpp
-    operations_test.cpp parsers_test.cpp recovery_test.cpp settle_test.cpp time_test.cpp timers_test.cpp versions_test.cpp
-    watches_test.cpp
+  SOURCES command_test.cpp early_destruction_test.cpp feature_mistakes_test.cpp group_test.cpp leader_task_test.cpp
+    machine_test.cpp mistakes_test.cpp operations_test.cpp parsers_test.cpp recovery_test.cpp settle_test.cpp time_test.cpp
+    timers_test.cpp versions_test.cpp watches_test.cpp
   LIBRARIES piccolo::replication_world piccolo::consensus COST 30)
 target_include_directories(replication_tests PRIVATE ${PROJECT_SOURCE_DIR}/service/replication/src)
 

@@ -331,6 +331,32 @@ BOTH_WORLDS("a library that was compiled without the bridge works on its own io_
   co_return;
 }
 
+asio::awaitable<void> wait_for_an_hour(Flag& began) {
+  const auto executor = co_await asio::this_coro::executor;
+  asio::steady_timer timer(executor, 1h);
+  began.set();
+  co_await timer.async_wait(use_awaitable);
+}
+
+Task<void> run_for_an_hour(bridge::Context& io, Flag& began, std::string& ended) {
+  const Result<void> result = co_await io.run(wait_for_an_hour(began));
+  ended = outcome(result);
+}
+
+BOTH_WORLDS("destroying a context ends the tasks that run it") {
+  Flag began;
+  std::string ended;
+  Scope scope(env.executor);
+  auto io = std::make_unique<bridge::Context>(env);
+  scope.spawn(io->run());
+  scope.spawn(run_for_an_hour(*io, began, ended));
+  co_await began.wait();
+  scope.spawn(io->run_until_done());  // it has not started
+  io.reset();
+  co_await scope.join();
+  CHECK(ended == "operation_canceled");
+}
+
 // `leaked` stands for a session that owns itself.
 Task<void> leak_socket(Env& env, std::optional<tcp::socket>& leaked) {
   CHECK(std::chrono::steady_clock::now().time_since_epoch() == env.clock.now().time_since_epoch());

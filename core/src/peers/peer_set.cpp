@@ -122,11 +122,12 @@ BasicPeerSet::BasicPeerSet(Env& env, PeerOptions options)
     : env_(env),
       options_(checked_peer_options(std::move(options))),
       list_(env, options_.discovery.hosts, options_.groups, options_.timing,
-            options_.lookup_interval, table_.families()) {
+            options_.lookup_interval, table_.families()),
+      owned_tasks_(env.log, "PeerSet") {
   list_.connected = &connected_;
 }
 
-BasicPeerSet::~BasicPeerSet() = default;
+BasicPeerSet::~BasicPeerSet() { owned_tasks_.end_all(); }
 
 std::vector<HostPort> BasicPeerSet::hosts() const { return list_.hosts(); }
 
@@ -145,7 +146,9 @@ std::optional<HostPort> BasicPeerSet::self() const {
   return std::nullopt;
 }
 
-Task<Result<Listener>> BasicPeerSet::listen() {
+Task<Result<Listener>> BasicPeerSet::listen() { return owned_tasks_.own(bind_until_canceled()); }
+
+Task<Result<Listener>> BasicPeerSet::bind_until_canceled() {
   for (;;) {
     Result<Listener> listener = co_await bind_for_peers(env_, options_, hosts());
     PICCOLO_ASSERT(!list_.has_started(),
@@ -185,7 +188,8 @@ PeerSet::PeerSet(Env& env, PeerOptions options) : BasicPeerSet(env, std::move(op
 
 Task<void> PeerSet::run(Session session) {
   if (!session) throw std::invalid_argument("PeerSet::run needs a function for its connections");
-  return list_.run(bound_, std::bind_front(&keep_stream_member, this, std::move(session)));
+  return owned_tasks_.own(
+      list_.run(bound_, std::bind_front(&keep_stream_member, this, std::move(session))));
 }
 
 }  // namespace piccolo

@@ -4,9 +4,11 @@
 
 namespace piccolo::rpc::detail {
 
-CallerChannel::CallerChannel(CallQueue& queue, const Options& how, StreamAccount& account,
-                             CallCounts& counts, std::string_view name, std::string body)
-    : Channel(how, account, counts, false),
+CallerChannel::CallerChannel(std::shared_ptr<void> peer, CallQueue& queue, const Options& how,
+                             StreamAccount& account, CallCounts& counts, std::string_view name,
+                             std::string body)
+    : SharedPeerState{std::move(peer)},
+      Channel(how, account, counts, false),
       queue_(queue),
       name_(name),
       body_(std::move(body)),

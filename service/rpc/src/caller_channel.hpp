@@ -3,17 +3,25 @@
 // The client's side of a stream.
 
 #include <list>
+#include <memory>
 
 #include "calls.hpp"
 #include "channel.hpp"
 
 namespace piccolo::rpc::detail {
 
-class CallerChannel final : public Channel, private Timer {
+// Lets a stream outlive its `Peer`. It is a base class, because the destructor of `Channel` still
+// uses the peer's state.
+struct SharedPeerState {
+  std::shared_ptr<void> peer_state;
+};
+
+class CallerChannel final : private SharedPeerState, public Channel, private Timer {
  public:
   // It waits in the queue until a link opens it.
-  CallerChannel(CallQueue& queue, const Options& how, StreamAccount& account, CallCounts& counts,
-                std::string_view name, std::string body);
+  CallerChannel(std::shared_ptr<void> peer, CallQueue& queue, const Options& how,
+                StreamAccount& account, CallCounts& counts, std::string_view name,
+                std::string body);
   ~CallerChannel() override { give_up(std::make_error_code(std::errc::operation_canceled)); }
   CallerChannel(const CallerChannel&) = delete;
   CallerChannel& operator=(const CallerChannel&) = delete;

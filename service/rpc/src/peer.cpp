@@ -51,6 +51,11 @@ void Peer::Impl::end() noexcept {
   queue_.fail_waiting(queue_.never_sent());
 }
 
+void Peer::Impl::end_forever() noexcept {
+  queue_.has_started = is_removed_ = true;
+  end();
+}
+
 Task<void> Peer::Impl::run() {
   begin();
   RetryDelays delays = retry_delays();
@@ -144,8 +149,9 @@ Task<bool> Peer::Impl::leave_if_moved(Endpoint remote) {
 
 std::unique_ptr<detail::MessagePipe> Peer::Impl::open_stream(std::string_view name,
                                                              std::string body, Duration timeout) {
-  auto stream = std::make_unique<detail::CallerChannel>(queue_, options_, stream_account_,
-                                                        counts_.of(name), name, std::move(body));
+  auto stream =
+      std::make_unique<detail::CallerChannel>(shared_from_this(), queue_, options_, stream_account_,
+                                              counts_.of(name), name, std::move(body));
   stream->set_timeout(timeout);
   if (has_ended()) stream->close(queue_.never_sent());
   queue_.send_waiting();
@@ -185,11 +191,15 @@ Task<Result<std::string>> Peer::Impl::insist(std::string_view name, std::string 
 }
 
 Peer::Peer(Env& env, HostPort address, Wrap wrap, const Options& options)
-    : impl_(std::make_unique<Impl>(env, std::move(address), std::move(wrap), options)) {}
+    : impl_(std::make_shared<Impl>(env, std::move(address), std::move(wrap), options)),
+      tasks_(env.log, "rpc::Client") {}
 
-Peer::~Peer() = default;
+Peer::~Peer() {
+  tasks_.end_all();
+  impl_->end_forever();
+}
 
-Task<void> Peer::run() { return impl_->run(); }
+Task<void> Peer::run() { return tasks_.own(impl_->run()); }
 
 bool Peer::is_connected() const noexcept { return impl_->is_connected(); }
 

@@ -3,6 +3,7 @@
 // A peer gets its connections from its own `run`, or from a set of peers.
 
 #include <functional>
+#include <memory>
 
 #include "calls.hpp"
 #include "piccolo/core/detail/retry_delays.hpp"
@@ -12,7 +13,7 @@
 
 namespace piccolo::rpc {
 
-class Peer::Impl {
+class Peer::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(Env& env, HostPort address, Wrap wrap, const Options& options)
       : env_(env),
@@ -28,8 +29,8 @@ class Peer::Impl {
                             const std::function<void()>& opened);
   void end() noexcept;
   bool has_ended() const noexcept { return queue_.has_started && !is_running_; }
-  // Its set will never run it again, so `call_with_retries` gives up.
-  void mark_removed() noexcept { is_removed_ = true; }
+  // Nothing will run it again, so waiting calls and streams fail, and `call_with_retries` gives up.
+  void end_forever() noexcept;
 
   // For the following connections.
   void set_identities(const std::string& own, bool checks_server) {

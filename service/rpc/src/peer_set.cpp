@@ -105,8 +105,15 @@ class RpcMember final : public piccolo::detail::PeerMember {
 PeerSet::PeerSet(Env& env, PeerOptions options, const Options& limits)
     : BasicPeerSet(env, std::move(options)), limits_(detail::checked(limits)) {}
 
+// The program may still hold some of the peers.
+PeerSet::~PeerSet() {
+  owned_tasks_.end_all();
+  for (const auto& [address, peer] : peers_) detail::Access::of(*peer).end_forever();
+}
+
 Task<void> PeerSet::run(Each each) {
-  return list_.run(bound_, std::bind_front(&PeerSet::keep, this, std::move(each)));
+  return owned_tasks_.own(
+      list_.run(bound_, std::bind_front(&PeerSet::keep, this, std::move(each))));
 }
 
 const std::shared_ptr<Peer>& PeerSet::peer_at(const HostPort& address) {
@@ -124,7 +131,7 @@ Task<void> PeerSet::keep(const Each& each, const HostPort& address, const std::s
   RpcMember member(*this, address, name, *peer, each, options_);
   co_await member.keep();
   if (list_.contains(address)) co_return;
-  detail::Access::of(*peer).mark_removed();
+  detail::Access::of(*peer).end_forever();
   peers_.erase(address);
 }
 

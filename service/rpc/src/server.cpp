@@ -72,7 +72,8 @@ Task<void> Server::Impl::serve(Stream stream) {
 }
 
 Server::Server(Env& env, Wrap wrap, const Options& options)
-    : impl_(std::make_unique<Impl>(env, std::move(wrap), options)) {}
+    : impl_(std::make_unique<Impl>(env, std::move(wrap), options)),
+      tasks_(env.log, "rpc::Server") {}
 
 Server::~Server() = default;
 
@@ -127,11 +128,11 @@ void Server::set_identity(std::string identity) {
 }
 
 Task<void> Server::run(Endpoint local, Duration grace) {
-  return impl_->listen_and_run(local, grace);
+  return tasks_.own(impl_->listen_and_run(local, grace));
 }
 
 Task<void> Server::run(Listener listener, Duration grace) {
-  return impl_->run(std::move(listener), grace);
+  return tasks_.own(impl_->run(std::move(listener), grace));
 }
 
 std::size_t Server::connections() const noexcept { return impl_->served.sessions; }

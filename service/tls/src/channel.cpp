@@ -18,6 +18,17 @@ constexpr std::size_t idle_bytes_max = std::size_t{8} << 10U;
 
 }  // namespace
 
+Channel::Owner::~Owner() {
+  while (Channel* const each = channels.pop()) {
+    each->owner_ = nullptr;
+    each->detach();  // from the closer
+  }
+}
+
+Channel::~Channel() {
+  if (owner_ != nullptr) owner_->channels.erase(*this);
+}
+
 Task<Result<void>> Channel::receive() {
   const std::span<std::byte> space = session_.space();
   const auto got = co_await below_.read_some(space);
@@ -76,6 +87,7 @@ Stream Channel::open(std::unique_ptr<Channel> channel, Owner& owner) {
   channel->fibers_.spawn(channel->guard_memory(channel->keep_reading()));
   channel->fibers_.spawn(channel->guard_memory(channel->keep_writing()));
   channel->owner_ = &owner;
+  owner.channels.push(*channel);
   channel->attach(*channel, owner.streams, StreamLayer::of(channel->below_));
   return Stream(*channel.release());
 }
@@ -117,7 +129,7 @@ void Channel::try_read() noexcept {
   if (!session_.output().empty()) has_output_.notify();
   if (!got && input_end_) got = *input_end_ ? Result<std::size_t>(failure(*input_end_)) : 0U;
   if (!got) return;
-  if (!*got) log_reason(*owner_);
+  if (!*got && owner_ != nullptr) log_reason(*owner_);
   undecoded_ = 0;
   complete_read(*got);
 }

@@ -72,7 +72,8 @@ Tls::Tls(Env& env, const Identity& identity, Clients clients)
     : Tls(env, identity, clients, Options()) {}
 
 Tls::Tls(Env& env, const Identity& identity, Clients clients, Options options)
-    : impl_(new Impl{std::make_shared<Tls*>(this), env, clients, std::move(options)}) {
+    : impl_(new Impl{std::make_shared<Tls*>(this), env, clients, std::move(options)}),
+      tasks_(env.log, "tls::Tls") {
   if (const auto used = replace(identity); !used) throw std::runtime_error(used.error());
   const detail::OwnErrorQueue errors;
   const detail::Owned<SSL, SSL_free> trial(SSL_new(impl_->context->handle.get()));
@@ -109,7 +110,7 @@ Task<Result<Stream>> Tls::connect(Stream stream, std::string host) {
   if (host.empty()) throw std::invalid_argument("Tls::connect needs the host that it must verify");
   detail::Demand demand;
   demand.host = std::move(host);
-  return impl_->secure(std::move(stream), std::move(demand));
+  return tasks_.own(impl_->secure(std::move(stream), std::move(demand)));
 }
 
 Task<Result<Stream>> Tls::accept(Stream stream) {
@@ -119,7 +120,7 @@ Task<Result<Stream>> Tls::accept(Stream stream) {
   detail::Demand demand;
   demand.certificate = impl_->clients != Clients::anyone;
   if (impl_->clients == Clients::members) demand.peer = detail::Expected::member;
-  return impl_->secure(std::move(stream), std::move(demand));
+  return tasks_.own(impl_->secure(std::move(stream), std::move(demand)));
 }
 
 // Both report misuse at once, and not for each connection.
@@ -147,10 +148,10 @@ std::function<Task<Result<Stream>>(Stream, std::string)> Tls::peer_connector() {
 Task<void> Tls::replace_on_reload(std::function<Identity()> read) {
   if (!read)
     throw std::invalid_argument("Tls::replace_on_reload needs a function that reads the identity");
-  return keep_replacing(impl_->env, *this, ReloadSignal(impl_->env), std::move(read));
+  return tasks_.own(keep_replacing(impl_->env, *this, ReloadSignal(impl_->env), std::move(read)));
 }
 
-Task<Result<void>> Tls::flush() { return impl_->channels.streams.flush(); }
+Task<Result<void>> Tls::flush() { return tasks_.own(impl_->channels.streams.flush()); }
 
 std::vector<std::string> Tls::peer_names(const Stream& stream) {
   const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/detail/peer_list.hpp"
 #include "piccolo/core/detail/peer_table.hpp"
 #include "piccolo/core/detail/self.hpp"
@@ -58,7 +59,9 @@ struct PeerOptions {
   bool climbs_to_free_port = true;
 };
 
-// What the sets for plain streams and for RPC have in common. A set must outlive its tasks.
+// What the sets for plain streams and for RPC have in common.
+// Destroying a set ends its `run` and `listen` at once, and destroys the tasks of its peers where
+// they wait. Those tasks and the observer must not destroy the set themselves.
 class BasicPeerSet {
  public:
   using Observer = std::function<void(const HostPort& peer, bool has_joined)>;
@@ -109,10 +112,12 @@ class BasicPeerSet {
   detail::PeerList list_;
   Address bound_;
   std::set<HostPort> left_out_;  // this node, and second names of peers
+  detail::OwnedTasks owned_tasks_;
 
  private:
   friend class detail::PeerMember;
 
+  Task<Result<Listener>> bind_until_canceled();
   virtual void write_peers(MetricsWriter& /*metrics*/,
                            const MetricsWriter::Labels& /*labels*/) const {}
 

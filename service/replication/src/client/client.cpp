@@ -47,8 +47,10 @@ Task<void> ClientBase::Impl::run() {
   if (tasks.exception() == nullptr) {
     Fiber* const fiber = co_await this_fiber();
     fiber->retract_cancel();
+    // The fiber gets its cancellation back even if the client is destroyed meanwhile.
+    const auto cancel = [](Fiber* canceled) { canceled->request_cancel(); };
+    const std::unique_ptr<Fiber, decltype(cancel)> uncanceled(fiber, cancel);
     co_await proposer.release_large_replies(std::chrono::milliseconds(200));
-    fiber->request_cancel();
   }
   tasks.cancel();
   co_await tasks.join();
@@ -139,65 +141,66 @@ std::shared_ptr<detail::ProposalState> detail::new_proposal(std::string name, st
 
 ClientBase::ClientBase(Env& env, std::string_view application, const std::vector<HostPort>& members,
                        const ClientOptions& options)
-    : impl_(std::make_unique<Impl>(env, application, members, options)) {}
+    : impl_(std::make_unique<Impl>(env, application, members, options)),
+      tasks_(env.log, "replication::Client") {}
 ClientBase::~ClientBase() = default;
 
-Task<void> ClientBase::run() { return impl_->run(); }
+Task<void> ClientBase::run() { return tasks_.own(impl_->run()); }
 
 Task<Result<void>> ClientBase::close_session(Duration timeout) {
-  return impl_->proposer.close_session(timeout);
+  return tasks_.own(impl_->proposer.close_session(timeout));
 }
 
 Task<Result<void>> ClientBase::add_member(const HostPort& address, Duration timeout) {
-  return impl_->administer(Administer::Action::add, address.to_string(), timeout);
+  return tasks_.own(impl_->administer(Administer::Action::add, address.to_string(), timeout));
 }
 
 Task<Result<void>> ClientBase::remove_member(const HostPort& address, Duration timeout) {
-  return impl_->administer(Administer::Action::remove, address.to_string(), timeout);
+  return tasks_.own(impl_->administer(Administer::Action::remove, address.to_string(), timeout));
 }
 
 Task<Result<void>> ClientBase::transfer_leadership(const HostPort& address, Duration timeout) {
-  return impl_->administer(Administer::Action::lead, address.to_string(), timeout);
+  return tasks_.own(impl_->administer(Administer::Action::lead, address.to_string(), timeout));
 }
 
 Task<Result<Status>> ClientBase::status(HostPort member, Duration timeout) {
-  return impl_->router.status(std::move(member), timeout);
+  return tasks_.own(impl_->router.status(std::move(member), timeout));
 }
 
 Task<Result<Status>> ClientBase::status_of_leader(Duration timeout) {
-  return impl_->status_of_leader(timeout);
+  return tasks_.own(impl_->status_of_leader(timeout));
 }
 
 Task<Result<void>> ClientBase::backup(std::function<void(std::string_view)> write,
                                       Duration timeout) {
-  return impl_->backup(std::move(write), timeout);
+  return tasks_.own(impl_->backup(std::move(write), timeout));
 }
 
 Task<Result<std::string>> ClientBase::submit_encoded(
     std::shared_ptr<detail::ProposalState> proposal, Duration timeout) {
-  return impl_->proposer.submit(std::move(proposal), timeout);
+  return tasks_.own(impl_->proposer.submit(std::move(proposal), timeout));
 }
 
 Task<Result<std::string>> ClientBase::settle_encoded(
     std::shared_ptr<detail::ProposalState> proposal, Duration timeout) {
-  return impl_->proposer.settle(std::move(proposal), timeout);
+  return tasks_.own(impl_->proposer.settle(std::move(proposal), timeout));
 }
 
 Task<Result<std::string>> ClientBase::propose_encoded(std::string name, std::uint32_t since,
                                                       std::string body, Duration timeout) {
   auto proposal = detail::new_proposal(std::move(name), since, std::move(body));
   proposal->can_be_settled = false;
-  return impl_->proposer.submit(std::move(proposal), timeout);
+  return tasks_.own(impl_->proposer.submit(std::move(proposal), timeout));
 }
 
 Task<Result<std::string>> ClientBase::read_encoded(std::string name, std::uint32_t since,
                                                    std::string body, Duration timeout) {
-  return impl_->read(std::move(name), since, std::move(body), timeout);
+  return tasks_.own(impl_->read(std::move(name), since, std::move(body), timeout));
 }
 
 Task<Result<std::string>> ClientBase::watch_encoded(std::string name, std::uint32_t since,
                                                     std::string body, Duration timeout) {
-  return impl_->watch(std::move(name), since, std::move(body), timeout);
+  return tasks_.own(impl_->watch(std::move(name), since, std::move(body), timeout));
 }
 
 }  // namespace piccolo::replication

@@ -262,10 +262,11 @@ void AnyMember::Impl::write_group_metrics(MetricsWriter& metrics, const Status& 
 
 AnyMember::AnyMember(Env& env, MachineType type, MemberOptions options,
                      store::StoreObserver* observer)
-    : impl_(std::make_unique<Impl>(env, std::move(type), std::move(options), observer)) {}
+    : impl_(std::make_unique<Impl>(env, std::move(type), std::move(options), observer)),
+      tasks_(env.log, "replication::Member") {}
 AnyMember::~AnyMember() = default;
 
-Task<Result<void>> AnyMember::run() { return impl_->run(); }
+Task<Result<void>> AnyMember::run() { return tasks_.own(impl_->run()); }
 Status AnyMember::status() const { return impl_->status(); }
 void AnyMember::write_metrics(MetricsWriter& metrics) const { impl_->write_metrics(metrics); }
 const AnyMachine* AnyMember::machine() const noexcept { return impl_->machine(); }

@@ -9,6 +9,7 @@
 
 #include "piccolo/asio/detail/handlers.hpp"
 #include "piccolo/asio/detail/internals/io_objects.hpp"
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/race.hpp"
 #include "piccolo/core/with_timeout.hpp"
 
@@ -58,7 +59,7 @@ net::awaitable<void> keep_value(net::awaitable<T> work, std::shared_ptr<Spawned<
 // An `io_context` whose sockets, resolvers, timers and signal sets are those of an `Env`. It needs
 // no thread or descriptor, and only its own thread may use it. Handlers run one at a time, in the
 // order in which they became ready, and only while a task awaits one of the functions below.
-// Destroying it destroys the handlers that are left, and closes all its sockets.
+// Destroying it ends those tasks, destroys the handlers that are left, and closes all its sockets.
 //
 // What an `Env` cannot do, such as a blocking read, throws a `logic_error` that names the cure, and
 // `run` rethrows that too. The `run` and `poll` of the base class abort with a message. Unix and
@@ -69,8 +70,12 @@ net::awaitable<void> keep_value(net::awaitable<T> work, std::shared_ptr<Spawned<
 // signal instead. The tasks then go on until their work ends. `stop()` ends them at once.
 class Context : public boost::asio::io_context {
  public:
-  explicit Context(Env& env) : loop_(detail::LoopService::add_to(*this, env)) {}
-  ~Context() { loop_.close(); }
+  explicit Context(Env& env)
+      : loop_(detail::LoopService::add_to(*this, env)), tasks_(env.log, "bridge::Context") {}
+  ~Context() {
+    tasks_.end_all();
+    loop_.close();
+  }
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
@@ -82,6 +87,27 @@ class Context : public boost::asio::io_context {
   // context is stopped, all handlers of the context are destroyed.
   template <class T>
   Task<Result<T>> run(boost::asio::awaitable<T> coroutine) {
+    return tasks_.own(run_coroutine(std::move(coroutine)));
+  }
+  // For code with callbacks: calls handlers until the task is canceled, even if there are none.
+  // While it runs, it gets the exceptions of handlers.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): that one cannot work
+  Task<void> run() { return tasks_.own(loop_.call_handlers(nullptr)); }
+  // The same, but it also ends when there is no more work, as `io_context::run` does.
+  Task<void> run_until_done() { return tasks_.own(loop_.call_handlers(nullptr, true)); }
+
+  // This conversion only explains why the `io_context` of standalone Asio does not fit.
+  template <detail::OtherIoContext Other>
+  operator Other&() {  // NOLINT(google-explicit-constructor)
+    static_assert(sizeof(Other) == 0,
+                  "the bridge needs Boost.Asio: run code for standalone Asio unchanged as a "
+                  "`posix::function_node`, which docs/start/threaded-server.md explains");
+    std::unreachable();
+  }
+
+ private:
+  template <class T>
+  Task<Result<T>> run_coroutine(boost::asio::awaitable<T> coroutine) {
     const auto spawned = std::make_shared<detail::Spawned<T>>();
     // If the start of an operation throws, Asio destroys this handler without calling it.
     const auto end = [spawned](detail::Run* /*same*/) {
@@ -101,24 +127,9 @@ class Context : public boost::asio::io_context {
     loop_.rethrow_if_ignored();
     co_return std::move(spawned->result);
   }
-  // For code with callbacks: calls handlers until the task is canceled, even if there are none.
-  // While it runs, it gets the exceptions of handlers.
-  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): that one cannot work
-  Task<void> run() { return loop_.call_handlers(nullptr); }
-  // The same, but it also ends when there is no more work, as `io_context::run` does.
-  Task<void> run_until_done() { return loop_.call_handlers(nullptr, true); }
 
-  // This conversion only explains why the `io_context` of standalone Asio does not fit.
-  template <detail::OtherIoContext Other>
-  operator Other&() {  // NOLINT(google-explicit-constructor)
-    static_assert(sizeof(Other) == 0,
-                  "the bridge needs Boost.Asio: run code for standalone Asio unchanged as a "
-                  "`posix::function_node`, which docs/start/threaded-server.md explains");
-    std::unreachable();
-  }
-
- private:
   detail::Loop& loop_;
+  piccolo::detail::OwnedTasks tasks_;
 };
 
 // `Context::run` with a context of its own. The coroutine gets the executor with

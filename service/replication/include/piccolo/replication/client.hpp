@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/replication/detail/machine_of.hpp"
@@ -68,8 +69,8 @@ class Proposal {
 // Finds the leader of a group, retries requests, and administers the group.
 // It is the part of `Client` that does not depend on the type of the state machine.
 //
-// It must outlive `run` and its requests. Each request retries until its timeout, and fails with a
-// `replication::Error`, or with `operation_canceled`.
+// Each request retries until its timeout, and fails with a `replication::Error`, or with
+// `operation_canceled`. Destroying the client ends `run` at once, and cancels its requests.
 class ClientBase {
  public:
   // `members` are the hosts with their client ports; one that runs is enough. Throws
@@ -124,6 +125,7 @@ class ClientBase {
  private:
   class Impl;
   std::unique_ptr<Impl> impl_;
+  piccolo::detail::OwnedTasks tasks_;
 };
 
 // Sends the commands and queries of a state machine to its group.

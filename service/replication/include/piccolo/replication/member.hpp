@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/metrics.hpp"
 #include "piccolo/core/task.hpp"
@@ -104,6 +105,7 @@ class AnyMember {
  private:
   class Impl;
   std::unique_ptr<Impl> impl_;
+  piccolo::detail::OwnedTasks tasks_;
 };
 
 }  // namespace detail
@@ -111,8 +113,9 @@ class AnyMember {
 // Keeps one durable copy of a state machine, agrees on its commands with the other members, and
 // serves clients.
 //
-// It uses the whole directory of its `Env`, and must outlive `run`. A command is acknowledged only
-// when a majority has it on disk, so a crash or a power loss at any time loses none of those.
+// It uses the whole directory of its `Env`. A command is acknowledged only when a majority has it
+// on disk, so a crash or a power loss at any time loses none of those. Destroying the member acts
+// like a crash, and `run` then fails with `operation_canceled`.
 template <StateMachine M>
 class Member {
  public:

@@ -13,6 +13,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/rpc/codec.hpp"
 #include "piccolo/rpc/detail/shape_of.hpp"
@@ -22,7 +23,8 @@
 namespace piccolo::rpc {
 
 // Makes RPC calls to one server; outside a peer set, new code calls it `rpc::Client`.
-// It must outlive `run` and its calls.
+// Destroying it ends `run` at once. Its pending calls then fail with `operation_canceled`, and its
+// streams fail as if the connection were lost.
 class Peer {
  public:
   Peer(Env& env, HostPort address, Wrap wrap = nullptr, const Options& options = {});
@@ -47,14 +49,14 @@ class Peer {
   // or with the error of the handler. `may_have_been_executed` tells for each.
   template <class Request>
   [[nodiscard]] auto call(const Request& request, Duration timeout) {
-    return start(request, timeout, false);
+    return tasks_.own(start(request, timeout, false));
   }
   // The same, at least once: tries again, with backoff, after `not_connected`, `timed_out`,
   // `connection_reset`, `overloaded` and `shutting_down`. `timeout` is for each try. After a
   // failure, an earlier try may have been executed.
   template <class Request>
   [[nodiscard]] auto call_with_retries(const Request& request, Duration timeout) {
-    return start(request, timeout, true);
+    return tasks_.own(start(request, timeout, true));
   }
   // The earlier name of `call_with_retries`.
   template <class Request>
@@ -106,7 +108,8 @@ class Peer {
   std::error_code count_error(std::string_view name, Error error);
   const Options& limits() const noexcept;
 
-  std::unique_ptr<Impl> impl_;
+  std::shared_ptr<Impl> impl_;  // shared with its streams
+  piccolo::detail::OwnedTasks tasks_;
 };
 
 }  // namespace piccolo::rpc

@@ -27,6 +27,7 @@ class PeerSet final : public BasicPeerSet {
 
   // The times between attempts are those of `options.timing`, and not those of `limits`.
   PeerSet(Env& env, PeerOptions options, const Options& limits = {});
+  ~PeerSet();
 
   // Once, until it is canceled. `each` starts when a peer first joins. It goes on while that is
   // lost and reconnected, and is canceled when it is removed. Once it has ended, it starts again if
@@ -35,8 +36,8 @@ class PeerSet final : public BasicPeerSet {
   Task<void> run(Each each = nullptr);
 
   // Null if the address is not in the set. The set runs the peer, so do not call its `run`. Keep
-  // the pointer during a call or stream, which fails if the peer is removed. Calls of this node
-  // itself fail with `not_connected`.
+  // the pointer during a call or stream, which fails if the peer is removed or the set is
+  // destroyed. Calls of this node itself fail with `not_connected`.
   std::shared_ptr<Peer> find(const HostPort& address);
 
  private:

@@ -17,6 +17,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/rpc/codec.hpp"
 #include "piccolo/rpc/detail/shape_of.hpp"
@@ -117,7 +118,8 @@ Task<Result<std::string>> answer(Handler* handler, Incoming* incoming) {
 }  // namespace detail
 
 // Serves typed RPC calls and streams, and runs a handler for each request.
-// It must outlive `run`.
+// Destroying it ends `run` at once, without a drain, and destroys its handlers where they wait. So
+// declare it after the objects that they use. A handler must not destroy its own server.
 class Server {
  public:
   explicit Server(Env& env, Wrap wrap = nullptr, const Options& options = {});
@@ -180,6 +182,7 @@ class Server {
   void add(std::string_view name, std::size_t reply_bytes, detail::AnyHandler handler);
 
   std::unique_ptr<Impl> impl_;
+  piccolo::detail::OwnedTasks tasks_;
 };
 
 }  // namespace piccolo::rpc

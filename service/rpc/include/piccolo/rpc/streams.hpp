@@ -44,8 +44,8 @@ enum class StreamError : std::uint8_t {
 std::error_code make_error_code(StreamError error) noexcept;
 
 // The client's end of an RPC stream.
-// Its peer must outlive it. Destroying it before its end cancels the handler, and drops unsent
-// messages.
+// Destroying it before its end cancels the handler, and drops unsent messages. If its peer is
+// destroyed first, the stream fails as if the connection were lost.
 template <class Request>
 class ClientStream {
   static_assert(detail::check_stream<Request>());

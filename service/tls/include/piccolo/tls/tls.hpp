@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/core/detail/owned_tasks.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
@@ -64,7 +65,8 @@ enum class Clients : std::uint8_t {
 };
 
 // Encrypts and authenticates streams with TLS, as a client or as a server.
-// It must outlive its tasks and its streams. A handshake has no timeout of its own.
+// It must outlive its acceptors and connectors. Destroying it ends its tasks at once; its streams
+// go on, but are no longer closed gracefully. A handshake has no timeout of its own.
 class Tls {
  public:
   using Wrap = std::function<Task<Result<Stream>>(Stream)>;
@@ -130,6 +132,7 @@ class Tls {
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;
+  piccolo::detail::OwnedTasks tasks_;
 };
 
 // The first of `Tls::peer_names`, or empty.

@@ -27,19 +27,26 @@ namespace piccolo::tls::detail {
 
 class Channel final : public StreamBackend, private piccolo::detail::StreamLayer {
  public:
-  // Has the channels that are being closed.
+  // Has the channels that are being closed. Open ones may outlive it, and then close at once.
   struct Owner {
     Owner(Env& env, piccolo::detail::CloseTimes times, std::size_t closing_max) noexcept
         : streams(env, times, closing_max), refused(env, times, refused_max) {}
+    ~Owner();
+    Owner(const Owner&) = delete;
+    Owner& operator=(const Owner&) = delete;
 
     static constexpr std::size_t refused_max = 16;
     piccolo::detail::Closer streams;
     piccolo::detail::Closer refused;  // apart, so that a port scan displaces no data
     std::map<std::string_view, RareLine> reasons;
+    piccolo::detail::WaitList<Channel> channels;
   };
 
   Channel(Env& env, Stream below)
       : env_(env), below_(std::move(below)), fibers_(env.executor, site_hash("tls")) {}
+  ~Channel();
+  Channel(const Channel&) = delete;
+  Channel& operator=(const Channel&) = delete;
 
   // Waits for the first bytes of the peer.
   Task<Result<bool>> peer_begins_tls();
@@ -53,6 +60,9 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
                                      Owner& owner);
 
   const Session& session() const noexcept { return session_; }
+
+  Channel* previous = nullptr;  // among those of its owner
+  Channel* next = nullptr;
 
  private:
   void start_read() override;
@@ -79,7 +89,7 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
   Env& env_;
   Stream below_;
   Session session_;
-  Owner* owner_ = nullptr;                    // once it is open
+  Owner* owner_ = nullptr;                    // while it is open, and the owner exists
   std::optional<std::error_code> input_end_;  // no error: the peer has closed its direction
   std::uint64_t undecoded_ = 0;
   std::error_code output_error_;
