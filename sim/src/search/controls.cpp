@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,7 +34,11 @@ std::optional<CampaignResult> run_controls(const WorldDescription& world, const 
   if (campaign.time_budget) options.time_budget = *campaign.time_budget / 4;
   options.seed_patience = campaign.seed_patience;
   options.interrupted = campaign.interrupted;
-  return run_seeds(world, with_control(scenario, control), options);
+  try {
+    return run_seeds(world, with_control(scenario, control), options);
+  } catch (const std::invalid_argument&) {
+    return std::nullopt;  // the world refuses that scenario, which the user has not asked for
+  }
 }
 
 std::uint64_t count_of(std::string_view counter, const RunTotals& totals) {
