@@ -1,20 +1,6 @@
 #include "piccolo/core/detail/owned_tasks.hpp"
 
-namespace piccolo {
-
-// The awaiter's part of an owned task. Only awaiters may move a fiber along its chain of tasks.
-template <>
-class TaskAwaiter<detail::OwnedTask> {
- public:
-  // Makes `task` the innermost task of its fiber, and the one that is resumed next.
-  static std::coroutine_handle<> continue_in(PromiseBase& task) noexcept {
-    task.fiber->innermost_ = &task;
-    task.fiber->resume_at_ = task.self;
-    return task.self;
-  }
-};
-
-namespace detail {
+namespace piccolo::detail {
 
 OwnedTask::OwnedTask(OwnedTasks& owner, PromiseBase& inner) noexcept
     : inner_(&inner), log_(owner.log_), class_name_(owner.class_name_) {
@@ -49,16 +35,26 @@ void OwnedTask::unlink() noexcept {
   *std::exchange(place_, nullptr) = older_;
 }
 
+// Makes `task` the innermost task of its fiber, and the one that is resumed next.
+std::coroutine_handle<> OwnedTask::continue_in(PromiseBase& task) noexcept {
+  task.fiber->innermost_ = &task;
+  task.fiber->resume_at_ = task.self;
+  return task.self;
+}
+
 std::coroutine_handle<> OwnedTask::enter(PromiseBase& wrapper) noexcept {
   inner_->parent = &wrapper;
   inner_->fiber = wrapper.fiber;
-  return TaskAwaiter<OwnedTask>::continue_in(*inner_);
+  return continue_in(*inner_);
 }
 
 std::coroutine_handle<> OwnedTask::leave(PromiseBase& wrapper) noexcept {
   unlink();
-  if (wrapper.parent == nullptr) return wrapper.finished();
-  return TaskAwaiter<OwnedTask>::continue_in(*wrapper.parent);
+  if (wrapper.parent != nullptr) return continue_in(*wrapper.parent);
+  // A report lists the spawned tasks that have ended, and users know this one by its class.
+  wrapper.function = class_name_;
+  wrapper.line = 0;
+  return wrapper.finished();
 }
 
 // This only runs if the program goes on, so a kill or an exception logs nothing.
@@ -78,7 +74,7 @@ void OwnedTask::end() noexcept {
                  "instead, and destroy the object after that task has ended");
   // A task that has ended has no local variables left, and its wrapper is about to return.
   if (inner_->self.done()) return;
-  if (fiber != nullptr) TaskAwaiter<OwnedTask>::continue_in(*inner_->parent);
+  if (fiber != nullptr) continue_in(*inner_->parent);
   std::exchange(inner_, nullptr)->self.destroy();
   if (fiber != nullptr) fiber->executor().post(*fiber);
 }
@@ -92,5 +88,4 @@ void OwnedTasks::end_all() noexcept {
   while (newest_ != nullptr) newest_->end();
 }
 
-}  // namespace detail
-}  // namespace piccolo
+}  // namespace piccolo::detail

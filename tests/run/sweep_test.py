@@ -171,6 +171,9 @@ class Recovery(SweepTest):
         self.write("busy.py", "import time\ntime.sleep(55)\nwhile True:\n    sum(range(10**6))\n    time.sleep(0.001)\n")
         self.describe("stays-closed", ["plain"] * 8, top='passes = 2\n[node.busy]\nrun = "python3 -IS busy.py"\nready = "true"')
         self.assertNotIn("recover", self.expect(0, ["--seeds", "1..1", "--seed-timeout", "3s", *QUICK]))
+        # If the verdict depends on those pauses, the seed is unfinished, and not hung.
+        self.write("piccolo.toml", Path("piccolo.toml").read_text().replace(KEYS, KEYS + "\nreconnects = true"))
+        self.expect(6, ["--seeds", "1..1", "--seed-timeout", "1s", *QUICK], "did not finish")
 
     def test_a_circuit_breaker_is_neither(self):
         for traits in ("breaker", "breaker slow", "fixture"):

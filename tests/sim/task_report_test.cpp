@@ -30,12 +30,22 @@ Task<void> serve(Env& env, int orders) {
   co_await scope.join();
 }
 
+Task<void> stop_peers(Env& env) {
+  piccolo::PeerSet peers(env, {});
+  piccolo::Scope scope(env.executor);
+  scope.spawn(peers.run([](auto&&...) -> Task<void> { co_return; }));
+  scope.cancel();
+  co_await scope.join();
+  const auto slept = co_await env.clock.sleep_for(1h);
+}
+
 Task<void> leave(Env& env) { const auto slept = co_await env.clock.sleep_for(1ms); }
 
 piccolo::sim::Violation failure_of(void (*add_check)(piccolo::sim::Simulation&)) {
   const auto build = [add_check](piccolo::sim::Simulation& sim) {
     sim.add_node(sim.add_host("a"), "a", [](Env& env) { return serve(env, 300); });
     sim.add_node(sim.add_host("b"), "b", [](Env& env) { return serve(env, 1); });
+    sim.add_node(sim.add_host("p"), "p", &stop_peers);
     sim.add_client("c", &leave);
     add_check(sim);
   };
@@ -56,10 +66,11 @@ TEST_CASE("a liveness failure lists the waiting and the ended tasks, outside of 
       fmt::format("\nwaiting tasks:\n  a (300 tasks), b: `shop_of_report::order` at line {}, for a "
                   "`Mutex` or `Semaphore`\n  a, b: `shop_of_report::serve` at line ",
                   line_of_lock)));
-  CHECK(failure.explanation.contains(fmt::format(
-      "\n  c: not running\n  a, b: `shop_of_report::refresh` after line {}, the last at "
-      "0.25",
-      line_of_sleep)));
+  CHECK(failure.explanation.contains(
+      fmt::format("\n  a, b: `shop_of_report::refresh` after line {}, the last at "
+                  "0.25",
+                  line_of_sleep)));
+  CHECK(failure.explanation.contains("\n  c: not running\n  p: the task of `PeerSet`, at 0.0"));
   CHECK(failure.detail == "not met within 1s after the faults ended");
 }
 

@@ -15,9 +15,24 @@ RunControl without_pauses(RunControl control) {
   return control;
 }
 
-RunControl unwatched(const RunControl& control) {
-  return {nullptr, control.until, control.notes_moments};
-}
+// The watcher of the seed only learns that a further run makes progress. A long one would otherwise
+// count as hung.
+class RepetitionWatch final : public RunObserver {
+ public:
+  explicit RepetitionWatch(const RunControl& control) noexcept : control_(control) {}
+
+  RunControl control() noexcept { return {this, control_.until, control_.notes_moments}; }
+
+  bool listens() const noexcept override { return false; }
+  LogLevel level() const noexcept override { return LogLevel::off; }
+  void follow(World& world) override { follow_repetition(world); }
+  void follow_repetition(World& world) override {
+    if (control_.watcher != nullptr) control_.watcher->follow_repetition(world);
+  }
+
+ private:
+  const RunControl& control_;
+};
 
 // Searches that use checkpoints or end early only want the failure, so they need no run for a
 // warning.
@@ -27,8 +42,9 @@ RunResult run_with_outages(const WorldDescription& world, const Scenario& scenar
   const bool wants_warnings = control.until == RunEnd::shutdown && !control.on_pause;
   if (control.until < RunEnd::recovery || (!is_promised && !wants_warnings))
     return run_once(world, scenario, seed, control, nullptr);
+  RepetitionWatch watch(control);
   const auto run = [&](piccolo::detail::LastingOutage& outage, bool is_shown) {
-    return run_once(world, scenario, seed, is_shown ? without_pauses(control) : unwatched(control),
+    return run_once(world, scenario, seed, is_shown ? without_pauses(control) : watch.control(),
                     &outage);
   };
   return with_outages_confirmed(
@@ -40,8 +56,9 @@ RunResult run_with_outages(const WorldDescription& world, const Scenario& scenar
 RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                      const RunControl& control) {
   if (!has_known_with_needs(scenario)) return run_with_outages(world, scenario, seed, control);
+  RepetitionWatch watch(control);
   const auto repeat = [&](const Scenario& other) {
-    return run_with_outages(world, other, seed, unwatched(control));
+    return run_with_outages(world, other, seed, watch.control());
   };
   return with_needs_confirmed(run_with_outages(world, scenario, seed, without_pauses(control)),
                               scenario, repeat);

@@ -63,15 +63,13 @@ std::optional<std::string> waiting_place(const PromiseBase* task) {
   return std::nullopt;
 }
 
-// Of Piccolo's tasks, only those count that programs spawn themselves.
+// Of Piccolo's tasks, only those count that programs spawn themselves, such as the `run` of a
+// server. They have the name of their class, and no line.
 std::optional<std::string> ending_place(const ProcessTasks::Ended& task) {
+  if (task.line == 0) return fmt::format("the task of `{}`", task.function);
   const std::string name = task_name(task.function);
-  if (!is_library_task(name)) {
-    if (name.starts_with("the handler of ")) return std::nullopt;
-    return fmt::format("{} after line {}", quoted_task(name), task.line);
-  }
-  if (!name.ends_with("::run") || name.contains("detail::")) return std::nullopt;
-  return quoted_task(name);
+  if (is_library_task(name) || name.starts_with("the handler of ")) return std::nullopt;
+  return fmt::format("{} after line {}", quoted_task(name), task.line);
 }
 
 std::string group_text(const TaskGroup& group, const World& world) {

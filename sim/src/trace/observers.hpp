@@ -29,6 +29,7 @@ class Observers final : public RunObserver, private TraceSink {
     }
     world.watch_trace(this);
   }
+  void follow_repetition(World& world) override { first_.follow_repetition(world); }
   void started(const FaultScene& scene) override { tell(&RunObserver::started, scene); }
   void planned(const FaultPlan& plan, const FaultScene& scene) override {
     tell(&RunObserver::planned, plan, scene);

@@ -75,6 +75,7 @@ class RunWatch final : public LogPrinter {
   bool listens() const noexcept override { return keeps_log_; }
   bool wants_explanation() const noexcept override { return explains_; }
   void follow(World& world) override;
+  void follow_repetition(World& world) override { world.add_observer(heartbeat_); }
   void program_printed(ProcessId process, std::string_view line) override;
 
  private:

@@ -115,13 +115,11 @@ class DatagramSocket {
   // `operation_canceled`, `concurrent_send`, `bad_file_descriptor`. `data` must stay valid until
   // the operation completes.
   [[nodiscard]] SendTo send_to(std::span<const std::byte> data, const Endpoint& to) noexcept;
-  // Sends to the connected peer. Fails with `destination_address_required` if there is none.
-  [[nodiscard]] SendTo send(std::span<const std::byte> data) noexcept;
-  // The same two calls for a string or a string view, which must stay valid as well.
+  // The same for a string or a string view, which must stay valid as well.
   template <detail::OnlyText Text>
   [[nodiscard]] SendTo send_to(const Text& text, const Endpoint& to) noexcept;
-  template <detail::OnlyText Text>
-  [[nodiscard]] SendTo send(const Text& text) noexcept;
+  // Sends to the connected peer. Fails with `destination_address_required` if there is none.
+  [[nodiscard]] SendTo send(std::span<const std::byte> data) noexcept;
 
   // Sets the peer of `send`. From now on, the socket only receives datagrams from this peer, and
   // those that were queued before. If the socket is bound to a wildcard address, it changes to the
@@ -219,11 +217,6 @@ inline DatagramSocket::SendTo DatagramSocket::send(std::span<const std::byte> da
 template <detail::OnlyText Text>
 DatagramSocket::SendTo DatagramSocket::send_to(const Text& text, const Endpoint& to) noexcept {
   return send_to(detail::bytes_of_text(text), to);
-}
-
-template <detail::OnlyText Text>
-DatagramSocket::SendTo DatagramSocket::send(const Text& text) noexcept {
-  return send(detail::bytes_of_text(text));
 }
 
 }  // namespace piccolo

@@ -18,6 +18,9 @@ class Fiber;
 class Operation;
 template <class>
 class Task;
+namespace detail {
+class OwnedTask;
+}
 
 // The part that all task promises share: the position in the chain and, for the task tree, the
 // position in the source.
@@ -79,6 +82,7 @@ class Fiber : public HeapHook {
   friend class Operation;
   friend class Scope;
   friend struct PromiseBase;
+  friend class detail::OwnedTask;
   template <class>
   friend class TaskAwaiter;
 

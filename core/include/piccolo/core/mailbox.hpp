@@ -73,7 +73,8 @@ class Mailbox {
   }
   ~Mailbox() {
     PICCOLO_ASSERT(senders_.front() == nullptr && receivers_.front() == nullptr,
-                   "a mailbox was destroyed while a task waited on it");
+                   "a mailbox was destroyed while a task waited on it; declare it before the "
+                   "`Scope` or the server of that task");
   }
   Mailbox(const Mailbox&) = delete;
   Mailbox& operator=(const Mailbox&) = delete;

@@ -37,6 +37,9 @@ class RunObserver : public Observer {
   // Called before the first host is added. The world exists until the last call of this observer,
   // but not longer than the run.
   virtual void follow(World& /*world*/) {}
+  // Called in place of all other functions for a further run of the seed, which only confirms the
+  // verdict of the observed one.
+  virtual void follow_repetition(World& /*world*/) {}
   // Called before the first fault, after all processes were started.
   virtual void started(const FaultScene& /*scene*/) {}
   // Called once after `started`, with the faults of the run. In a run that first measures a

@@ -66,6 +66,7 @@ class OwnedTask {
 
  private:
   friend class OwnedTasks;
+  static std::coroutine_handle<> continue_in(PromiseBase& task) noexcept;
   std::coroutine_handle<> enter(PromiseBase& wrapper) noexcept;
   std::coroutine_handle<> leave(PromiseBase& wrapper) noexcept;
   void warn(const Fiber& fiber) const;
