@@ -79,6 +79,22 @@ TEST_CASE("a program that never waits ends the world") {
   CHECK(ended.took >= std::chrono::seconds(1));
 }
 
+TEST_CASE("the time for which a process is frozen does not count as a busy loop") {
+  using std::chrono::milliseconds;
+  Executable what;
+  what.path = PICCOLO_SUBJECT;
+  what.arguments = {"busy"};
+  what.busy_max = milliseconds(1000);
+  World world(1);
+  const ProcessId busy = world.add_process(world.add_host("machine"), "busy", executable(what));
+  world.start(busy);
+  InjectedFault pause;
+  world.at(TimePoint(milliseconds(100)), [&] { pause = world.inject(Pause{busy}); });
+  world.at(TimePoint(milliseconds(5100)), [&] { pause.heal(); });
+  CHECK(test::run_to_end(world).contains("` busy-looped for 1"));
+  CHECK(world.now() > TimePoint(milliseconds(5900)));
+}
+
 TEST_CASE("the same seed gives the same run, and another seed another one") {
   const Ended first = run(PICCOLO_SUBJECT, {"threads"}, 1);
   CHECK(run(PICCOLO_SUBJECT, {"threads"}, 1).hash == first.hash);

@@ -278,31 +278,37 @@ Task<void> Computation::let_others_run(CpuStop::Reason reason) {
   process_.can_be_prepared = false;
   const TimePoint stopped_at = process_.env.clock.now();
   if (std::exchange(is_preempted_, false)) co_await preemptor_.wait();
+  Duration busy{0};
   if (const Duration time = std::exchange(end_of_slice_, Duration(0)); time.count() > 0) {
     check_busy_time(slice_.time_without_wait(), slice_.last_error());
-    if (!process_.has_ended() && !thread_.ended) co_await pause(time);
+    if (!process_.has_ended() && !thread_.ended) busy = co_await pause(time);
   }
   if (reason == CpuStop::Reason::spins) {
     co_await wait_for_memory();
     has_spun_ = true;
   } else {
-    if (reason == CpuStop::Reason::yields) co_await pause(pauses_.next());
-    slice_.resume(stopped_at, process_.env.clock.now());
+    if (reason == CpuStop::Reason::yields) {
+      const Duration yielded = co_await pause(pauses_.next());
+      busy += yielded;
+    }
+    slice_.resume(stopped_at, process_.env.clock.now(), busy);
   }
   if (reason != CpuStop::Reason::call && !process_.has_ended() && !abort_rseq(process_, thread_))
     raise_fault(process_, thread_, protection_fault);
 }
 
-// It counts as processor time. Returns early if something wakes the thread.
-Task<void> Computation::pause(Duration time) {
+// Returns early if something wakes the thread. The result counts as processor time, which excludes
+// the time for which a fault has frozen the process.
+Task<Duration> Computation::pause(Duration time) {
   const TimePoint begin = process_.env.clock.now();
   thread_.end_wait();
   thread_.wait_until(begin + time);
   const Result<void> woken = co_await thread_.park();
   if (!woken) process_.exit(1);  // another thread has thrown an exception
   thread_.end_wait();
-  const CpuTime used{process_.env.clock.now() - begin, Duration(0)};
-  process_.timers.charge(thread_.id, thread_.cpu_time, used);
+  const Duration used = std::min(process_.env.clock.now() - begin, time);
+  process_.timers.charge(thread_.id, thread_.cpu_time, {used, Duration(0)});
+  co_return used;
 }
 
 void Computation::check_busy_time(Duration time, std::string_view detail) const {
@@ -318,7 +324,6 @@ void Computation::check_busy_time(Duration time, std::string_view detail) const 
 // time, where it may hold the lock, and its pauses must keep growing.
 Task<void> Computation::wait_for_memory() {
   constexpr Duration worth_a_warning = std::chrono::seconds(10);
-  const TimePoint begin = process_.env.clock.now();
   is_spinning_ = true;
   spins_with_locks_ = loop_.may_lock() ? spins_with_locks_ + 1 : 0;
   if (spins_with_locks_ > 1) {
@@ -327,12 +332,12 @@ Task<void> Computation::wait_for_memory() {
     pauses_of_loop_ = GrowingPause(first_pause);
   }
   bool has_warned = false;
-  for (;;) {
-    co_await pause(pauses_of_loop_.next());
+  for (Duration time{0};;) {
+    const Duration paused = co_await pause(pauses_of_loop_.next());
+    time += paused;
     if (process_.has_ended() || thread_.ended || process_.is_interrupted(thread_)) break;
     process_.memory->move_in();
     if (loop_.has_memory_changed()) break;
-    const Duration time = process_.env.clock.now() - begin;
     check_busy_time(time, {});
     if (time >= worth_a_warning && !std::exchange(has_warned, true)) {
       const std::string text = describe("has busy-looped for 10 s");

@@ -60,7 +60,7 @@ class Computation {
   CpuStop search_after_yield();
   CpuStop run_long();
   void note_long_run(Duration used);
-  Task<void> pause(Duration time);
+  Task<Duration> pause(Duration time);
   Task<void> wait_for_memory();
   void turn_loop();
   void check_busy_time(Duration time, std::string_view detail) const;

@@ -86,7 +86,8 @@ Duration TimeSlice::end_call(std::uint64_t call, std::int64_t result, TimePoint 
   return pauses_.next();
 }
 
-void TimeSlice::resume(TimePoint stopped_at, TimePoint now) noexcept {
+void TimeSlice::resume(TimePoint stopped_at, TimePoint now, Duration busy) noexcept {
+  if (now_ == stopped_at) last_wait_ += now - stopped_at - busy;
   for (TimePoint* const each : {&now_, &last_yield_}) {
     if (*each == stopped_at) *each = now;
   }

@@ -39,8 +39,9 @@ class TimeSlice {
   void begin_call(std::uint64_t call, TimePoint now) noexcept;
   // For how long the thread must pause; mostly 0.
   Duration end_call(std::uint64_t call, std::int64_t result, TimePoint now) noexcept;
-  // The thread continues after a pause or a preemption, neither of which is a wait.
-  void resume(TimePoint stopped_at, TimePoint now) noexcept;
+  // The thread continues after a pause or a preemption, neither of which is a wait. It has used
+  // the processor for `busy` of that time.
+  void resume(TimePoint stopped_at, TimePoint now, Duration busy) noexcept;
 
   // A thread that polls may hold a lock at each of its calls, and so in each pause. It therefore
   // gets a turn now and then, in which it pauses elsewhere. Returns the number of the turn that is
