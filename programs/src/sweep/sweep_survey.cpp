@@ -186,14 +186,15 @@ std::optional<piccolo::detail::SuitePass> SweepSurvey::result() const {
     }
     pass->sweeps.push_back(std::move(sweep));
   }
+  pass->affordable_passes = static_cast<std::uint32_t>(
+      std::clamp(tuned.calls_max / calls, tuned.passes_min, tuned.passes_max));
   // System calls say nothing of a suite that computes, so a sweep also has no more passes than a
   // seed of another theme can have. Those fit into the time limit that the user has chosen.
   constexpr Duration longest_random_phase = std::chrono::seconds(30);
-  const auto fitting =
-      static_cast<std::uint64_t>(longest_random_phase / (pass->time + tuning::paced.rest));
-  pass->affordable_passes = static_cast<std::uint32_t>(
-      std::clamp(std::min(tuned.calls_max / calls, fitting), tuned.passes_min, tuned.passes_max));
-  const std::uint32_t passes = has_one_pass ? 1 : pass->affordable_passes;
+  const auto fitting = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(
+      static_cast<std::uint64_t>(longest_random_phase / (pass->time + tuning::paced.rest)),
+      tuned.passes_min, pass->affordable_passes));
+  const std::uint32_t passes = has_one_pass ? 1 : fitting;
   for (SuiteSweep& each : pass->sweeps) each.passes_max = passes;
   remark_on_gaps(*pass);
   pass->same_order = needs_same_bytes ? passes : 0;
