@@ -212,7 +212,7 @@ TEST_CASE("a limit that a program never reaches only causes a warning with --ver
   const std::string warning = "no-descriptors had no effect";
   CHECK_FALSE(report_of(world).contains(warning));
   CHECK(report_of(world, 10, {"--verbose"}).contains(warning));
-  CHECK(report_of(world, 10, {"--faults", "no-descriptors"}).contains(warning));
+  CHECK(sim::check(world, 10, {"--faults", "no-descriptors"}).report().contains(warning));
 }
 
 }  // namespace piccolo::campaign_test::controls

@@ -19,7 +19,7 @@ def listed(lines):
 
 class Listed(CliTest):
     def test_only_the_listed_faults_occur_and_at_their_times(self):
-        story = self.succeed("sim", "--seed", "1", *SMALL, *listed(FAULTS))
+        story = self.succeed("sim", "--seed", "1", "--verbose", *SMALL, *listed(FAULTS))
         told = re.findall(r"(?m)^ +([\d.]+)  \* +fault: (?!ended)(.*?)(?: \(between .*\))?$", story)
         self.assertEqual([f"{float(at):g}s {what}" for at, what in told], FAULTS)
         self.assertRegex(story, r"(?m)^ +4.000000  \* +fault: ended: partition n1 <-> n2 for 3s$")
@@ -29,7 +29,8 @@ class Listed(CliTest):
                   "4s hang up (RST) before a message n1 -> n2 within 10s"]
         with tempfile.TemporaryDirectory() as folder:
             export = os.path.join(folder, "run.jsonl")
-            log = self.succeed("replay", "1", "--nodes", "2", "--duration", "20s", *listed(faults), "--trace", export)
+            log = self.succeed("replay", "1", "--nodes", "2", "--duration", "20s", *listed(faults), "--trace", export,
+                               "--verbose")
             with open(export, encoding="utf-8") as file:
                 exported = [each for each in map(json.loads, file) if each["type"] == "fault"]
         self.assertIn("fault: hang up (FIN) on any stream #1 (no such stream was open)\n", log)

@@ -27,6 +27,12 @@ class Faults(EvidenceTest):
         self.assertRegex(output, r"failed `db keeps running`.*corrupt state")
         self.assertRegex(output, r"faults before db began to fail, at 1\.6\d+ s:\n.*fail syncs on db.*\n.*power off db")
 
+    def test_errors_that_differ_only_in_a_number_are_told_apart(self):
+        node = """[ ! -e state ] || grep -q valid state || { echo "error: errno 74"; exit 1; }
+            while echo valid > state && sync state; do sleep 0.3; done; echo "error: errno 5"; exit 1"""
+        output = self.report(3, node, ["1s fail syncs on db for 400ms", f"1.5s {POWER_LOSS}"], ready="grep -q valid state")
+        self.assertIn("fault: power off db", output)
+
     def test_all_faults_of_one_moment_are_shown(self):
         self.write("piccolo.toml", '[node.n]\ncount = 4\nrun = "sleep 1000"\n[client.c]\nrun = "sleep 2.5; echo @fail late: x"\n')
         faults = [f"{number}00ms pause n1 for 50ms" for number in range(1, 4)] + ["2s kill all, restart in 100ms"]
@@ -59,12 +65,26 @@ class Losses(EvidenceTest):
     def test_those_in_a_file_whose_sync_has_failed_are_shown(self):
         losses = self.losses("error: no", faults=["400ms fail syncs on db for 200ms"], work="sleep 0.5; sync b/000001")
         self.assertEqual(losses, [("b/000001", " after a failed sync, and 4 more")])
+        # The mark belongs to the file, and not to a name that ends in the same way.
+        losses = self.losses("error: no", faults=["400ms fail syncs on db for 200ms"],
+                             work="echo > index; sleep 0.5; sync b/index; mv b/index a/moved; sleep 0.2; sync . a b")
+        self.assertEqual([name for name, remark in losses if "failed sync" in remark], ["a/moved"])
+
+    def test_the_message_counts_more_than_other_output(self):
+        losses = self.losses('loading access.log index.old a/000001 b/000001"; echo "error: b/index is corrupt')
+        self.assertEqual([name for name, _ in losses][:2], ["b/index", "a/000001"])
+
+    def test_a_lost_name_can_be_a_number(self):
+        node = """[ ! -e wal ] || { echo "error: wal/000002: no such file"; exit 1; }
+            mkdir wal; sync; touch wal/000001 wal/000002 wal/000003; sleep 1000"""
+        output = self.report(3, node, ["1s power off db, back in 100ms, losing unsynced data"])
+        self.assertRegex(output, r"the name `000002` was rolled back, and \d more")
 
 
 class ReadableLines(EvidenceTest):
     EXACT = "kill db, restart in 245.591325ms 1.500001ms after its next start"
     READABLE = "kill db, restart in 246ms; triggered 1.5ms after its next start"
-    NODE = "echo >> starts; sync; [ $(wc -l < starts) != 3 ] || echo @fail starts: three; sleep 1000"
+    NODE = "echo >> starts; sync; [ $(wc -l < starts) != 3 ] || kill -SEGV $$; sleep 1000"
     FAULTS = ["500ms kill db, restart in 1ms", f"500.5ms {EXACT}"]
 
     def test_people_get_rounded_times_and_programs_the_exact_line(self):

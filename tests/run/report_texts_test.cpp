@@ -78,14 +78,15 @@ TEST_CASE("a path does not follow the numbers of the machine") {
   for (const char* const text :
        {"after `2026-01-01 00:00:01.250 UTC [1043] PANIC: no`", "`1043:M 01 Jan 2026 # error`",
         "Jan 1 00:00:01 db sshd[1043]: no", "server process (PID 1043) was terminated",
-        "{\"pid\": 1043}", "process id 1043", "E0101 00:00:01.000 1043 log.cc", "port=1043",
+        "{\"pid\": 1043}", "process id 1043", "E0101 00:00:01.000 1043 log.cc:7] no", "port=1043",
         "read only 1043 bytes", "[2026-01-01 00:00:00 +0000] [1043] [ERROR] boot"}) {
     INFO(text);
     CHECK_FALSE(keeps_number(text));
   }
   for (const char* const text :
        {"no order 1043", "00:00:01 UTC [1001] ERROR: order 1043 exists", "expected [1043], got []",
-        "id=1043", "`1043` is missing", "order_id: 1043", "00:00:01\n1043", "pid order-1043"}) {
+        "id=1043", "`1043` is missing", "order_id: 1043", "00:00:01\n1043", "pid order-1043",
+        "offset 1043 was acknowledged", "12:00:01 ERROR 1043 is missing"}) {
     INFO(text);
     CHECK(keeps_number(text));
   }

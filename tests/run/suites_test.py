@@ -305,6 +305,12 @@ class Evidence(SuiteTest):
         for of_other_cases in ("SET ", "35th", "cannot tell"):
             self.assertNotIn(of_other_cases, evidence)
 
+    def test_the_faults_of_the_same_moment_are_shown_too(self):
+        self.counting("plain", "retrying")
+        self.write("piccolo.toml", Path("piccolo.toml").read_text() + '[node.other]\nrun = "sleep 1000"\n')
+        output = self.expect(1, [*ONE, *lost_reply("15th"), "--fault", "kill other, restart in 1ms at the 15th request of db"])
+        self.assertRegex(output, r"requests of `retrying2`.*\n(  \|   .*\n)*.*fault: kill other")
+
     def test_results_without_times_say_so(self):
         self.counting("plain", "retrying")
         self.write("suite.py", SUITE.read_text().replace(' time="{time.time() - began:.3f}"', ""))

@@ -15,10 +15,10 @@ using piccolo::Env;
 using piccolo::Task;
 using namespace std::chrono_literals;
 
-constexpr int line_of_lock = __LINE__ + 2;
+constexpr int line_of_lock = __LINE__ + 1;
 Task<void> order(piccolo::Mutex& mutex) { const auto lock = co_await mutex.lock(); }
 
-constexpr int line_of_sleep = __LINE__ + 2;
+constexpr int line_of_sleep = __LINE__ + 1;
 Task<void> refresh(Env& env) { const auto slept = co_await env.clock.sleep_for(250ms); }
 
 Task<void> serve(Env& env, int orders) {
@@ -72,6 +72,17 @@ TEST_CASE("a liveness failure lists the waiting and the ended tasks, outside of 
                   line_of_sleep)));
   CHECK(failure.explanation.contains("\n  c: not running\n  p: the task of `PeerSet`, at 0.0"));
   CHECK(failure.detail == "not met within 1s after the faults ended");
+}
+
+TEST_CASE("a node that has returned is listed even if no task is waiting") {
+  const piccolo::sim::WorldDescription world{"test", "", {}, [](piccolo::sim::Simulation& sim) {
+                                               sim.add_node(sim.add_host("n"), "n", &leave);
+                                               sim.eventually("goes on", 1s, [] { return false; });
+                                             }};
+  piccolo::sim::Scenario scenario(world);
+  scenario.faults = piccolo::FaultSet::none();
+  const auto failure = piccolo::sim::run_world(world, scenario, 1).violation;
+  CHECK(failure.value_or(piccolo::sim::Violation()).explanation.contains("\n  n: not running"));
 }
 
 TEST_CASE("a safety failure lists no tasks") {

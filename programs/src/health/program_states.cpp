@@ -129,14 +129,19 @@ void ProgramStates::find_error(ProcessId process) {
     simulation_.known_alias(std::move(with_error), std::move(with_last_line));
 }
 
+// Numbers can tell errors apart, as `errno 5` does, or differ at each exit, as a time does. An
+// error that has come twice with the same numbers is of the first kind.
 void ProgramStates::note_first_exit(ProcessId process, int code) {
-  constexpr std::size_t errors_max = 64;
+  constexpr std::size_t errors_max = 1000;
   auto& first_exits = first_exits_[process];
-  if (code == 0 || first_exits.size() == errors_max) first_exits.clear();
-  if (code == 0) return;
-  const std::pair error(code, without_numbers(states_.at(process).describe_exit()));
-  simulation_.facts().same_error_since[process] =
-      first_exits.try_emplace(error, world_.now()).first->second;
+  if (code == 0) return first_exits.clear();
+  const std::string text = states_.at(process).describe_exit();
+  const auto same = first_exits.find({code, text});
+  const bool is_repeated = same != first_exits.end();
+  if (!is_repeated && first_exits.size() < errors_max)
+    first_exits.try_emplace({code, text}, world_.now());
+  const auto like = first_exits.try_emplace({code, without_numbers(text)}, world_.now()).first;
+  simulation_.facts().same_error_since[process] = (is_repeated ? same : like)->second;
 }
 
 void ProgramStates::read(const StreamEnd& end, std::span<const std::byte> bytes) {

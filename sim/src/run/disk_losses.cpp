@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 
 #include "piccolo/config/printable.hpp"
 
@@ -34,19 +35,25 @@ std::string_view end_of_path(std::string_view path, int parts) noexcept {
   return path.substr(slash + 1);
 }
 
+enum class Naming : std::uint8_t { with_directory, by_name, none };
+
+// A server often names a file relative to its data directory, or only by its name. A name without
+// letters could be any number in the text, so it must be part of a path.
+Naming naming_of(std::string_view file, std::string_view text) {
+  const std::string_view name = end_of_path(file, 1);
+  const bool has_directory = name != end_of_path(file, 2);
+  if (has_directory && names_file(text, end_of_path(file, 2))) return Naming::with_directory;
+  if (!names_file(text, name)) return Naming::none;
+  if (name.find_first_not_of("0123456789.") != std::string_view::npos) return Naming::by_name;
+  // The loss of a name does not say in which directory it was.
+  return !has_directory && text.contains(fmt::format("/{}", name)) ? Naming::by_name : Naming::none;
+}
+
 }  // namespace
 
 std::string_view file_of_loss(std::string_view what) noexcept {
   what.remove_prefix(what.find('`') + 1);
   return what.substr(0, what.rfind('`'));
-}
-
-bool is_same_file(std::string_view one, std::string_view other) noexcept {
-  if (one.size() < other.size()) std::swap(one, other);
-  while (other.starts_with("./") || other.starts_with('/'))
-    other.remove_prefix(other.find('/') + 1);
-  return !other.empty() && one.ends_with(other) &&
-         (one.size() == other.size() || one[one.size() - other.size() - 1] == '/');
 }
 
 void DiskLosses::add(std::string_view what, bool has_sync_failed) {
@@ -59,27 +66,24 @@ void DiskLosses::add(std::string_view what, bool has_sync_failed) {
     losses_.emplace_back(std::string(file), std::string(what), has_sync_failed);
 }
 
-// A server often names a file relative to its data directory, or only by its name. A name without
-// letters could be any number in the evidence, so it needs its directory.
-std::vector<const DiskLosses::Loss*> DiskLosses::suspects(std::string_view evidence) const {
+std::vector<const DiskLosses::Loss*> DiskLosses::suspects(const FileEvidence& evidence) const {
   std::vector<const Loss*> found;
-  std::vector<const Loss*> by_name;
-  for (const Loss& each : losses_) {
-    const std::string_view name = end_of_path(each.file, 1);
-    const bool has_directory = name != end_of_path(each.file, 2);
-    if (each.has_sync_failed ||
-        (has_directory && names_file(evidence, end_of_path(each.file, 2)))) {
-      found.push_back(&each);
-    } else if (name.find_first_not_of("0123456789.") != std::string_view::npos &&
-               names_file(evidence, name)) {
-      by_name.push_back(&each);
+  const auto add = [&](const auto& is_wanted) {
+    for (const Loss& each : losses_) {
+      if (is_wanted(each) && std::ranges::count(found, &each) == 0) found.push_back(&each);
     }
-  }
-  found.insert(found.end(), by_name.begin(), by_name.end());
+  };
+  const auto add_named_in = [&add](std::string_view text) {
+    for (const Naming naming : {Naming::with_directory, Naming::by_name})
+      add([&](const Loss& each) { return naming_of(each.file, text) == naming; });
+  };
+  add_named_in(evidence.message);
+  add([](const Loss& each) { return each.has_sync_failed; });
+  add_named_in(evidence.output);
   return found;
 }
 
-std::vector<std::string> DiskLosses::lines(std::string_view evidence) const {
+std::vector<std::string> DiskLosses::lines(const FileEvidence& evidence) const {
   constexpr std::size_t lines_max = 4;
   if (empty()) return {};
   std::vector<const Loss*> shown = suspects(evidence);

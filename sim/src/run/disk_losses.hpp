@@ -1,8 +1,9 @@
 #pragma once
 
 // What one fault has done to files. A power loss can undo hundreds of changes, of which few matter.
-// So a report shows those in the files that its evidence names, and in the files whose sync had
-// failed. Only if there are none does it show the first one.
+// So a report shows those in the files that its message names, then those in the files whose sync
+// had failed, and then those in the files that its other evidence names. Only if there are none
+// does it show the first one.
 
 #include <cstddef>
 #include <string>
@@ -13,8 +14,12 @@ namespace piccolo::sim {
 
 // The file that a text of `Observer::disk_lost` or `disk_damaged` names between backticks.
 std::string_view file_of_loss(std::string_view what) noexcept;
-// Whether two paths can mean the same file, because one of them is the end of the other.
-bool is_same_file(std::string_view one, std::string_view other) noexcept;
+
+// The texts of a report that can name files.
+struct FileEvidence {
+  std::string message = {};  // of the failure
+  std::string output = {};   // the lines of programs that the report shows
+};
 
 class DiskLosses {
  public:
@@ -23,9 +28,9 @@ class DiskLosses {
 
   bool empty() const noexcept { return count_ == 0; }
   // Whether the evidence or a failed sync points to one of the files.
-  bool is_suspect(std::string_view evidence) const { return !suspects(evidence).empty(); }
+  bool is_suspect(const FileEvidence& evidence) const { return !suspects(evidence).empty(); }
   // A few lines; the last one counts the other losses.
-  std::vector<std::string> lines(std::string_view evidence) const;
+  std::vector<std::string> lines(const FileEvidence& evidence) const;
 
  private:
   struct Loss {
@@ -34,7 +39,7 @@ class DiskLosses {
     bool has_sync_failed = false;
   };
 
-  std::vector<const Loss*> suspects(std::string_view evidence) const;
+  std::vector<const Loss*> suspects(const FileEvidence& evidence) const;
 
   std::vector<Loss> losses_;
   std::size_t count_ = 0;

@@ -12,6 +12,7 @@
 #include "faults/patterns.hpp"
 #include "faults/subjects.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/net_sim/detail/file_lookup.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
 
 namespace piccolo::sim {
@@ -51,9 +52,21 @@ bool FaultHistory::Begun::has_acted() const {
   return !remarked || remarked->has_acted() || stops_programs(fault);
 }
 
-void FaultHistory::sync_failed(HostId host, std::string_view path) {
+void FaultHistory::storage_used(World& world, ProcessId process, std::string_view path,
+                                const StorageRequest& request, const std::error_code& code) {
   constexpr std::size_t files_max = 100;
-  if (failed_syncs_.size() < files_max) failed_syncs_.emplace(host, path);
+  using enum StorageRequest::Kind;
+  const auto file = [&](std::string_view named) {
+    return std::pair(world.process_host(process),
+                     piccolo::detail::look_up_file(world, process, named).shown_path);
+  };
+  if (code && request.is_sync() && failed_syncs_.size() < files_max)
+    failed_syncs_.insert(file(path));
+  if (code || failed_syncs_.empty() || (request.kind != remove && request.kind != rename)) return;
+  const bool has_failed = failed_syncs_.erase(file(path)) > 0;
+  if (request.kind == remove) return;
+  failed_syncs_.erase(file(request.new_path));
+  if (has_failed) failed_syncs_.insert(file(request.new_path));
 }
 
 void FaultHistory::lost(HostId host, std::string_view what, TimePoint now) {
@@ -73,10 +86,7 @@ void FaultHistory::lost(HostId host, std::string_view what, TimePoint now) {
       lost_files_.push_back(std::move(pattern));
   }
   if (faults_.empty() || faults_.back().at != now) return;
-  faults_.back().losses.add(what, std::ranges::any_of(failed_syncs_, [&](const auto& each) {
-                              return each.first == host &&
-                                     is_same_file(each.second, file_of_loss(what));
-                            }));
+  faults_.back().losses.add(what, failed_syncs_.contains({host, std::string(file_of_loss(what))}));
 }
 
 void FaultHistory::damaged(std::string_view what, TimePoint now) {
@@ -102,11 +112,15 @@ std::string FaultHistory::describe_outside_volumes(std::vector<std::string> file
                      more == 0 ? "" : fmt::format(", and {} more", more));
 }
 
+std::string FaultHistory::line_of(const Begun& fault, const FaultScene& scene) {
+  const std::string remark = fault.remarked ? printable(fault.remarked->remark, 300) : "";
+  return piccolo::detail::with_remark("fault: " + describe(fault.fault, scene), remark);
+}
+
 void FaultHistory::add_lines(const Begun& fault, const Focus& focus, const FaultScene& scene,
                              std::vector<TimedLine>& to) {
   const std::string line = describe(fault.fault, scene);
-  const std::string remark = fault.remarked ? printable(fault.remarked->remark, 300) : "";
-  to.push_back({fault.at, piccolo::detail::with_remark("fault: " + line, remark)});
+  to.push_back({fault.at, line_of(fault, scene)});
   for (const piccolo::detail::RunMarks::Loss& each : focus.destroyed) {
     if (each.fault_from == fault.at && each.fault_line == line)
       to.push_back({fault.at, "  " + each.text});
@@ -126,6 +140,25 @@ void FaultHistory::add_simultaneous(std::set<std::size_t>& chosen) const {
     if (moments.contains(each.at) && each.has_acted() && each.fault.kind != FaultKind::preempt)
       chosen.insert(index);
   }
+}
+
+std::vector<TimedLine> FaultHistory::simultaneous_with(std::span<const TimedLine> shown,
+                                                       const FaultScene& scene) const {
+  std::set<std::size_t> listed;
+  for (const TimedLine& line : shown) {
+    for (std::size_t index = 0; index < faults_.size(); ++index) {
+      const Begun& each = faults_[index];
+      if (line.at == each.at && line.text == line_of(each, scene)) listed.insert(index);
+    }
+  }
+  std::set<std::size_t> all = listed;
+  add_simultaneous(all);
+  std::vector<TimedLine> lines;
+  for (const std::size_t index : all) {
+    const Begun& each = faults_[index];
+    if (!listed.contains(index)) lines.push_back({each.at, line_of(each, scene)});
+  }
+  return lines;
 }
 
 FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& scene) const {

@@ -35,7 +35,9 @@ class FaultHistory {
   // A power loss has undone a write, or a file outside the volumes is gone; see
   // `Observer::disk_lost`.
   void lost(HostId host, std::string_view what, TimePoint now);
-  void sync_failed(HostId host, std::string_view path);
+  // See `Observer::storage_used`. It keeps track of the files whose sync has failed.
+  void storage_used(World& world, ProcessId process, std::string_view path,
+                    const StorageRequest& request, const std::error_code& code);
   // See `Observer::disk_damaged`.
   void damaged(std::string_view what, TimePoint now);
 
@@ -50,7 +52,7 @@ class FaultHistory {
     bool is_shrunk = false;           // then all faults are shown
     std::optional<HostId> host = {};  // the one that has failed, whose faults are always shown
     std::span<const piccolo::detail::RunMarks::Loss> destroyed = {};
-    std::string evidence = {};  // the losses in the files that it names are shown
+    FileEvidence evidence = {};  // the losses in the files that it names are shown
   };
   struct Around {
     std::vector<TimedLine> of_host;
@@ -59,6 +61,9 @@ class FaultHistory {
   };
   // A few of the faults that have acted.
   Around around(const Focus& focus, const FaultScene& scene) const;
+  // The other faults that began at the same moments as those that are among these lines.
+  std::vector<TimedLine> simultaneous_with(std::span<const TimedLine> shown,
+                                           const FaultScene& scene) const;
 
  private:
   struct Begun {
@@ -73,13 +78,14 @@ class FaultHistory {
     bool has_acted() const;
   };
 
+  static std::string line_of(const Begun& fault, const FaultScene& scene);
   static void add_lines(const Begun& fault, const Focus& focus, const FaultScene& scene,
                         std::vector<TimedLine>& to);
   void add_simultaneous(std::set<std::size_t>& chosen) const;
   static std::string describe_outside_volumes(std::vector<std::string> files);
 
   std::deque<Begun> faults_;
-  std::set<std::pair<HostId, std::string>> failed_syncs_;
+  std::set<std::pair<HostId, std::string>> failed_syncs_;  // with the paths that losses name
   std::vector<std::string> lost_files_;
 };
 

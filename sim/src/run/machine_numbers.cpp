@@ -8,7 +8,7 @@ namespace piccolo::sim {
 namespace {
 
 constexpr std::string_view number_labels =
-    " errno fd length line offset pgid pid port ppid process signal size thread tid ";
+    " errno fd length line pgid pid port ppid process signal size thread tid ";
 constexpr std::string_view number_units = " bytes kb kib mb mib milliseconds ms seconds ";
 
 bool is_decimal(char c) noexcept { return c >= '0' && c <= '9'; }
@@ -51,14 +51,17 @@ bool ends_with_timestamp(std::string_view line) {
   return false;
 }
 
-// `12:00:01 UTC [1043]` of PostgreSQL, `sshd[1043]:` of syslog, and `1043:M` of Redis.
+// `12:00:01 UTC [1043]` of PostgreSQL, `sshd[1043]:` of syslog, `1043:M` of Redis, and
+// `12:00:01 1043 db.cc:7]` of glog.
 bool is_in_log_prefix(std::string_view before, std::string_view after) {
   if (before.size() > 1 && before.back() == '[' && is_word_character(before[before.size() - 2]) &&
       after.starts_with("]:"))
     return true;
   const bool begins_line = before.empty() || before.back() == '`';
   if (begins_line && after.size() > 2 && after[0] == ':' && after[2] == ' ') return true;
-  return ends_with_timestamp(before);
+  // Without brackets, only the name of a source file tells it from the start of the message.
+  const std::string_view next = after.substr(0, after.find(' ', 1));
+  return (before.ends_with('[') || next.ends_with(']')) && ends_with_timestamp(before);
 }
 
 }  // namespace

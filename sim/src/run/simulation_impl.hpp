@@ -172,8 +172,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void storage_begun(ProcessId process, const StorageRequest& request) override;
   void storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
                     const std::error_code& code) override {
-    if (code && request.is_sync())
-      begun_faults_.sync_failed(the_world->process_host(process), path);
+    begun_faults_.storage_used(*the_world, process, path, request, code);
   }
   // The files that a build with `--coverage` writes at each exit would crowd out the program's own.
   void disk_lost(ProcessId process, std::string_view what) override {

@@ -39,16 +39,15 @@ Failure::Section published_states(const World& world) {
   return section;
 }
 
-// The message of the failure, and the output that its report shows.
-std::string evidence_of(const Failure& failure, const ProgramOutput& output, const World& world) {
-  std::string text = failure.message;
-  if (!output.has_programs()) return text;
+FileEvidence evidence_of(const Failure& failure, const ProgramOutput& output, const World& world) {
+  FileEvidence evidence{failure.message};
+  if (!output.has_programs()) return evidence;
   std::vector<Failure::Section> shown = output.last_lines(world, output.subject_of(failure));
   if (failure.cause_at) shown.push_back({{}, output.lines_around(*failure.cause_at, world)});
   for (const Failure::Section& section : shown) {
-    for (const Failure::Line& line : section.lines) text.append("\n").append(line.text);
+    for (const Failure::Line& line : section.lines) evidence.output.append(line.text) += '\n';
   }
-  return text;
+  return evidence;
 }
 
 }  // namespace
@@ -147,8 +146,8 @@ void Simulation::Impl::add_evidence(RunResult& result) const {
   std::vector<Failure::Section>& sections = result.violation->failure.sections;
   if (result.violation->liveness) sections.push_back(addresses_.hints(*the_world));
   // The message of a node that does not stop has all its tasks.
-  if (result.violation->liveness && phase < RunPhase::shutdown && !policy.runs_programs())
-    std::ranges::move(task_sections(*the_world), std::back_inserter(sections));
+  if (result.violation->liveness && phase < RunPhase::shutdown)
+    std::ranges::move(task_sections(*the_world, output), std::back_inserter(sections));
   const std::size_t first_of_evidence = sections.size();
   explain(*result.violation, result.marks.losses);
   // The tests of a C++ world compare `detail` with the message that the world has given.
@@ -296,10 +295,14 @@ void Simulation::Impl::explain_case(Failure& failure, FaultHistory::Focus focus,
   std::vector<Failure::Section>& sections = failure.sections;
   failure.blamed = shown.blamed;
   sections.push_back(shown.output);
-  sections.push_back(timeline(shown.requests.heading, shown.requests.lines));
+  const bool is_explained = shown.blamed != 0 && shown.has_name && !focus.is_shrunk;
+  std::vector<TimedLine> lines;
+  if (is_explained) lines = begun_faults_.simultaneous_with(shown.requests.lines, scene());
+  lines.insert(lines.begin(), shown.requests.lines.begin(), shown.requests.lines.end());
+  sections.push_back(timeline(shown.requests.heading, std::move(lines)));
   if (!shown.doubt.empty()) sections.push_back({{}, {{{}, shown.doubt}}});
   focus.cause = shown.until;
-  if (shown.blamed != 0 && shown.has_name && !focus.is_shrunk) {
+  if (is_explained) {
     failure.suspects = begun_faults_.around(focus, scene()).suspects;
   } else {
     add_faults(failure, focus, shown.has_name ? "faults until its end" : "last faults");

@@ -38,10 +38,21 @@ TaskGroup& add_to_group(std::vector<TaskGroup>& groups, std::string place, Proce
   return *found;
 }
 
+// The members that Piccolo's classes use to wait are mostly private, so only the class is named.
+std::string awaited_part(std::string_view name) {
+  name.remove_prefix(name.find("piccolo::") + std::string_view("piccolo::").size());
+  if (name.starts_with("Semaphore::")) return "a `Mutex` or `Semaphore`";
+  if (name.starts_with("rpc::Peer::")) return "`rpc::Client`";
+  for (const std::string_view part : {"Client", "Member"}) {
+    if (name.starts_with("replication::") && name.contains(part))
+      return fmt::format("`replication::{}`", part);
+  }
+  const auto upper = std::ranges::find_if(name, [](char c) { return c >= 'A' && c <= 'Z'; });
+  const auto class_at = static_cast<std::size_t>(upper - name.begin());
+  return fmt::format("`{}`", name.substr(0, name.find("::", class_at)));
+}
+
 std::string quoted_task(std::string_view name) {
-  if (name == "piccolo::Semaphore::acquire") return "a `Mutex` or `Semaphore`";
-  if (constexpr std::string_view ours = "piccolo::"; name.starts_with(ours))
-    name.remove_prefix(ours.size());
   const bool is_phrase = name.starts_with("a lambda in ") || name.starts_with("the handler of ");
   return is_phrase ? std::string(name) : fmt::format("`{}`", name);
 }
@@ -54,7 +65,7 @@ std::optional<std::string> waiting_place(const PromiseBase* task) {
     std::string name = task_name(task->function);
     if (!is_library_task(name)) {
       return fmt::format("{} at line {}{}", quoted_task(name), task->line,
-                         awaited.empty() ? "" : ", for " + quoted_task(awaited));
+                         awaited.empty() ? "" : ", for " + awaited_part(awaited));
     }
     // Wrappers such as `with_timeout` say less than the task that they wrap.
     if (awaited.empty() || !(name.contains("detail::") || name.contains("piccolo::with_")))
@@ -107,11 +118,12 @@ Failure::Section section_of_groups(std::string heading, const std::vector<TaskGr
 
 }  // namespace
 
-std::vector<Failure::Section> task_sections(const World& world) {
+std::vector<Failure::Section> task_sections(const World& world, const ProgramOutput& output) {
   std::vector<TaskGroup> waiting;
   std::vector<TaskGroup> ended;
   std::vector<TaskGroup> stopped;
   for (ProcessId process = 0; process < world.process_count(); ++process) {
+    if (output.is_existing_program(process)) continue;
     if (!world.running(process)) add_to_group(stopped, "not running", process, 1);
     const ProcessTasks tasks = ProcessTasks::of(world, process);
     for (const PromiseBase* const task : tasks.waiting) {
@@ -124,7 +136,7 @@ std::vector<Failure::Section> task_sections(const World& world) {
       group.last_end = std::max(group.last_end.value_or(task.last_at), task.last_at);
     }
   }
-  if (waiting.empty()) return {};
+  if (waiting.empty() && ended.empty() && stopped.empty()) return {};
   // Tasks that pile up come first. A task that has ended only once is usually one that should have
   // kept running, whereas the tasks of connections end all the time.
   waiting = stably_sorted(std::move(waiting), [](const auto& each) { return ~each.total; });

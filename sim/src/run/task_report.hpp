@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
-#include "run/failure.hpp"
+#include "run/program_output.hpp"
 
 namespace piccolo::sim {
 
-// The sections are not part of `Violation::detail`. They are empty if the programs have no tasks of
-// their own.
-std::vector<Failure::Section> task_sections(const World& world);
+// The sections are not part of `Violation::detail`. `output` says which processes are existing
+// programs, which have no tasks.
+std::vector<Failure::Section> task_sections(const World& world, const ProgramOutput& output);
 
 }  // namespace piccolo::sim
