@@ -51,6 +51,15 @@ TEST_CASE("a readable report changes only its faults and their losses") {
         "  GET a; hit by `pause db for 1.23s` at 1.000000 s");
 }
 
+TEST_CASE("a readable line of a log changes only a fault or a loss") {
+  CHECK(readable_log_line("    1.000000  *     fault: pause db for 1.23456s") ==
+        "    1.000000  *     fault: pause db for 1.23s");
+  CHECK(readable_log_line("    1.000000  db    power loss: the name `a` was rolled back (#2)") ==
+        "    1.000000  db    power loss: the name `a` was rolled back");
+  const std::string other = "    1.000000  db    fault: pause db for 1.23456s (#2)";
+  CHECK(readable_log_line(other) == other);
+}
+
 TEST_CASE("any text can be made readable, and keeps its lines") {
   rc::prop("of pieces of reports", [] {
     const auto piece = rc::gen::element<std::string>(

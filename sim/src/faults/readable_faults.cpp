@@ -146,6 +146,19 @@ std::string without_loss_number(std::string_view loss) {
   return fmt::format("{}{}", loss.substr(0, at), loss.substr(end + 1));
 }
 
+std::string readable_log_line(std::string_view line) {
+  constexpr std::string_view label = "*     fault: ";
+  const std::size_t time = length_of_time(line);
+  std::string_view rest = line.substr(time);
+  if (rest.starts_with(label)) {
+    return std::string(line.substr(0, time + label.size())) +
+           readable_fault(rest.substr(label.size()));
+  }
+  take_first_word(rest);
+  rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
+  return rest.starts_with("power loss: ") ? without_loss_number(line) : std::string(line);
+}
+
 std::string readable_report(std::string_view report) {
   constexpr std::string_view label = "fault: ";
   std::string text;

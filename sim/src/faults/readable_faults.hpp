@@ -22,5 +22,7 @@ std::string without_loss_number(std::string_view loss);
 
 // Applies both to the lines of a report that show a fault or its losses.
 std::string readable_report(std::string_view report);
+// The same for a line that `LogPrinter` has printed.
+std::string readable_log_line(std::string_view line);
 
 }  // namespace piccolo

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "faults/readable_faults.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -56,7 +57,7 @@ std::string tell_curve(const Decision& decision) {
 std::string tell_lines(const std::vector<PrintedLine>& lines) {
   std::string text;
   for (std::size_t at = 0; at < std::min(lines.size(), lines_max); ++at) {
-    text += lines[at].text + "\n";
+    text += readable_log_line(lines[at].text) + "\n";
   }
   if (lines.size() > lines_max) {
     text +=
@@ -70,8 +71,8 @@ std::string tell_neighbours(const std::vector<PrintedLine>& log, const DecisionS
   std::string text = "the log has no line in this interval; the nearest lines:\n";
   const auto after =
       std::ranges::find_if(log, [&](const PrintedLine& line) { return line.at >= *step.after.at; });
-  if (after != log.begin()) text += std::prev(after)->text + "\n";
-  if (after != log.end()) text += after->text + "\n";
+  if (after != log.begin()) text += readable_log_line(std::prev(after)->text) + "\n";
+  if (after != log.end()) text += readable_log_line(after->text) + "\n";
   return text;
 }
 
