@@ -85,7 +85,7 @@ TEST_CASE("the time for which a process is frozen does not count as a busy loop"
   what.path = PICCOLO_SUBJECT;
   what.arguments = {"busy"};
   what.busy_max = milliseconds(1000);
-  World world(1);
+  World world(1, WorldOptions());
   const ProcessId busy = world.add_process(world.add_host("machine"), "busy", executable(what));
   world.start(busy);
   InjectedFault pause;

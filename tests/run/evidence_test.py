@@ -25,6 +25,7 @@ class Faults(EvidenceTest):
             echo "error: cannot save the state"; echo bye; exit 1"""
         output = self.report(3, node, ["1s fail syncs on db for 400ms", f"1.5s {POWER_LOSS}"], ready="grep -q valid state")
         self.assertRegex(output, r"failed `db keeps running`.*corrupt state")
+        self.assertNotIn("tasks", output)
         self.assertRegex(output, r"faults before db began to fail, at 1\.6\d+ s:\n.*fail syncs on db.*\n.*power off db")
 
     def test_errors_that_differ_only_in_a_number_are_told_apart(self):

@@ -56,6 +56,8 @@ TEST_CASE("a readable line of a log changes only a fault or a loss") {
         "    1.000000  *     fault: pause db for 1.23s");
   CHECK(readable_log_line("    1.000000  db    power loss: the name `a` was rolled back (#2)") ==
         "    1.000000  db    power loss: the name `a` was rolled back");
+  CHECK(readable_report("log:\n  1.000000  *     fault: pause db for 1.23456s") ==
+        "log:\n  1.000000  *     fault: pause db for 1.23s");
   const std::string other = "    1.000000  db    fault: pause db for 1.23456s (#2)";
   CHECK(readable_log_line(other) == other);
 }

@@ -172,7 +172,8 @@ std::string readable_report(std::string_view report) {
     if (is_fault) {
       text.append(line, 0, time + label.size()).append(readable_fault(rest.substr(label.size())));
     } else {
-      text += follows_fault ? without_loss_number(line) : with_readable_hit(line);
+      text +=
+          follows_fault ? without_loss_number(line) : with_readable_hit(readable_log_line(line));
     }
     if (line.size() < report.size()) text += '\n';
     report.remove_prefix(std::min(line.size() + 1, report.size()));

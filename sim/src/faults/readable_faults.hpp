@@ -20,7 +20,7 @@ std::string readable_fault(std::string_view text);
 // Removes the `(#3)` by which a fault can choose this loss of a disk.
 std::string without_loss_number(std::string_view loss);
 
-// Applies both to the lines of a report that show a fault or its losses.
+// Applies both to the lines of a report that show a fault or its losses, or quote a log.
 std::string readable_report(std::string_view report);
 // The same for a line that `LogPrinter` has printed.
 std::string readable_log_line(std::string_view line);

@@ -205,6 +205,8 @@ FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& 
   choose(suspects, 1, [](const Begun& each) {
     return each.fault.kind == FaultKind::recreate && !each.outside_volumes.empty();
   });
+  // A write can be lost before its acknowledgement arrives.
+  choose(before, 1, [&](const Begun& each) { return each.losses.is_suspect(focus.evidence); });
   // An earlier fault can have left a wrong state, so the nearest of each kind is shown, too.
   constexpr std::size_t shown_max = 10;
   std::set<FaultKind> kinds;

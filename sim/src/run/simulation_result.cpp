@@ -146,8 +146,11 @@ void Simulation::Impl::add_evidence(RunResult& result) const {
   std::vector<Failure::Section>& sections = result.violation->failure.sections;
   if (result.violation->liveness) sections.push_back(addresses_.hints(*the_world));
   // The message of a node that does not stop has all its tasks.
-  if (result.violation->liveness && phase < RunPhase::shutdown)
-    std::ranges::move(task_sections(*the_world, output), std::back_inserter(sections));
+  if (result.violation->liveness && phase < RunPhase::shutdown && policy.has_user_code()) {
+    std::vector<ProcessId> own = processes;
+    std::erase_if(own, [this](ProcessId each) { return output.is_existing_program(each); });
+    std::ranges::move(task_sections(*the_world, own), std::back_inserter(sections));
+  }
   const std::size_t first_of_evidence = sections.size();
   explain(*result.violation, result.marks.losses);
   // The tests of a C++ world compare `detail` with the message that the world has given.

@@ -118,12 +118,12 @@ Failure::Section section_of_groups(std::string heading, const std::vector<TaskGr
 
 }  // namespace
 
-std::vector<Failure::Section> task_sections(const World& world, const ProgramOutput& output) {
+std::vector<Failure::Section> task_sections(const World& world,
+                                            std::span<const ProcessId> processes) {
   std::vector<TaskGroup> waiting;
   std::vector<TaskGroup> ended;
   std::vector<TaskGroup> stopped;
-  for (ProcessId process = 0; process < world.process_count(); ++process) {
-    if (output.is_existing_program(process)) continue;
+  for (const ProcessId process : processes) {
     if (!world.running(process)) add_to_group(stopped, "not running", process, 1);
     const ProcessTasks tasks = ProcessTasks::of(world, process);
     for (const PromiseBase* const task : tasks.waiting) {
