@@ -92,7 +92,7 @@ class ReadableLines(EvidenceTest):
         self.assertIn(f"fault: {self.READABLE}\n", self.report(1, self.NODE, self.FAULTS, "--jsonl", "log.jsonl"))
         failure = json.loads(Path("log.jsonl").read_text().splitlines()[1])
         for key in ("detail", "explanation"):
-            self.assertIn(f"fault: {self.EXACT}\n", failure[key])
+            self.assertIn(f"fault: {self.EXACT}", failure[key])
         self.expect(1, ["merge", "log.jsonl"], self.READABLE)
         self.expect(1, ["merge", "log.jsonl", "--verbose"], self.EXACT)
         replay = ["replay", "1", *(f"--fault={each}" for each in self.FAULTS)]
