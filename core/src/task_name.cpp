@@ -18,7 +18,7 @@ std::string without_anonymous_namespaces(std::string_view function) {
 }  // namespace
 
 std::string task_name(std::string_view function) {
-  const std::string text = without_anonymous_namespaces(function);
+  std::string text = without_anonymous_namespaces(function);
   constexpr std::string_view request = "Request = ";
   if (const std::size_t at = text.find(request);
       text.contains("rpc::detail::") && at != std::string::npos) {

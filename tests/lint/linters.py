@@ -72,6 +72,15 @@ def run_linter(root: Path, command: list[str], names: list[str]) -> str:
     return f"{done.stdout}{done.stderr}{command[0]}: exit code {done.returncode}\n" if done.returncode else ""
 
 
+def differs_beyond_comments(root: Path, name: str, release: str) -> bool:
+    def settings_in(text: str) -> list[str]:
+        return [line for line in text.splitlines() if not line.lstrip().startswith("#")]
+
+    old = subprocess.run(["git", "show", f"{release}:./{name}"], cwd=root, capture_output=True, text=True, check=False)
+    file = root / name
+    return old.returncode != 0 or not file.exists() or settings_in(old.stdout) != settings_in(file.read_text(encoding="utf-8"))
+
+
 def files_to_check(root: Path, names: list[str], release: str | None) -> set[str]:
     """The files that differ from the release, including deleted ones. All of `names` if that cannot tell what needs a check."""
     if release is None:
@@ -81,7 +90,7 @@ def files_to_check(root: Path, names: list[str], release: str | None) -> set[str
         print(f"linters: this checkout lacks the commit {release}, so all files are checked")
         return set(names)
     for settings, language in ((".clang-tidy", "C++"), (".mypy.ini", "Python")):
-        if any(Path(name).name == settings for name in changed):
+        if any(Path(name).name == settings and differs_beyond_comments(root, name, release) for name in changed):
             print(f"linters: a file {settings} differs from {release}, so all {language} files are checked")
             changed.update(name for name in names if language_of(root / name) == language)
     return changed

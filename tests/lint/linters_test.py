@@ -146,6 +146,8 @@ class Linters(unittest.TestCase):
             self.assertIn(f"{name}:1:", output)
         self.assertNotIn("old.cpp", output)
         self.assertIn("old.cpp:1:", self.lint(1, "--since", "0" * 40))
+        self.write({"tests/.clang-tidy": (ROOT / "tests/.clang-tidy").read_text() + "# A comment changes no finding.\n"})
+        self.assertNotIn("old.cpp", self.lint(1, "--since", release))
         self.write({"tests/.clang-tidy": (ROOT / "tests/.clang-tidy").read_text() + "\n"})
         self.assertIn("old.cpp:1:", self.lint(1, "--since", release))
 

@@ -407,11 +407,11 @@ TEST_CASE("links: whoever is not a member is disconnected, and the log says what
   const auto redis = run_with_bytes("*1\r\n$4\r\nPING\r\n*1\r\n$4\r\nPING\r\n", &end);
   CHECK(end == "closed after 1s");
   CHECK(lines_with(redis, "is not using the peer protocol; clients connect to [n11:6379]") == 1);
-  const auto later = run_with_bytes(introduction(9), &end);
+  const auto later = run_with_bytes(introduction(10), &end);
   CHECK(end == "closed after 1s");
-  CHECK(lines_with(later,
-                   "supports protocol versions 9 to 9, this member 1 to 8; upgrade this member") ==
-        1);
+  CHECK(lines_with(
+            later,
+            "supports protocol versions 10 to 10, this member 1 to 9; upgrade this member") == 1);
   run_with_bytes("", &end);
   CHECK(end == "closed after 2s");
 }
