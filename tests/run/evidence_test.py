@@ -35,7 +35,8 @@ class Faults(EvidenceTest):
         self.assertIn("fault: power off db", output)
 
     def test_all_faults_of_one_moment_are_shown(self):
-        self.write("piccolo.toml", '[node.n]\ncount = 12\nrun = "sleep 1000"\n[client.c]\nrun = "sleep 2.5; echo @fail late: x"\n')
+        self.write("piccolo.toml", '[node.n]\ncount = 12\nrun = "sleep 1000"\n'
+                   '[client.c]\nrun = "sleep 2.5; echo @fail late: x"\n')
         faults = [f"{number}00ms pause n1 for 50ms" for number in range(1, 4)] + ["2s kill all, restart in 100ms"]
         output = self.expect(1, [*ONE, "--duration", "3s", *(f"--fault={each}" for each in faults)])
         self.assertEqual(len(set(re.findall(r"fault: kill (n\d+)", output))), 12)
