@@ -113,6 +113,20 @@ TEST_CASE("a leader that is removed hands over without an election timeout") {
   CHECK(words(caller.propose(Add{"a", 1}, 1s)) == "101");
 }
 
+TEST_CASE("a removal does not wait for the leader timeout") {
+  Lab lab(3);
+  for (Lab::Node& node : lab.nodes) node.options.leader_timeout = 3s;
+  lab.start_all<Bench>();
+  Caller<> caller(lab);
+  REQUIRE(caller.let_lead(1));
+  REQUIRE(caller.let_lead(0));
+  const TimePoint began = lab.world.now();
+  const auto& removal = caller.begin(caller.client().remove_member(lab.nodes[0].options.address));
+  CHECK(words(caller.wait(removal)) == "done");
+  CHECK(words(caller.propose(Add{"a", 1}, 1s)) == "1");
+  CHECK(lab.world.now() - began < 1500ms);
+}
+
 TEST_CASE("a slow backup is completed although its client also sends commands") {
   Lab lab(3);
   lab.start_all<Bench>();

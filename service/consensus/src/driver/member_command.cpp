@@ -38,6 +38,9 @@ Membership::Refusal Membership::change(Change change, const HostPort& address) {
         return Refusal::last_member;
       }
       if (is_member && !has_majority_without(server->id)) return Refusal::no_majority;
+      if (!contains(removed_, address)) {
+        removals_wait_until_ = saturating_add(env_.clock.now(), 4 * settings_.heartbeat);
+      }
       replace(added_, removed_, address);
       use_configuration();
       break;
@@ -62,6 +65,14 @@ void Membership::begin_wanted_transfer() {
   steps_.post(raft::TransferLeadership{transfer_.to});
 }
 
+// A removal waits for a few heartbeats. If another member has just failed, the leader notices that
+// meanwhile, and does not leave the group without a majority.
+void Membership::begin_due_removal() {
+  if (!removals_wait_until_ || env_.clock.now() < *removals_wait_until_) return;
+  removals_wait_until_.reset();
+  adjust_members();
+}
+
 // The next change that an operator has asked for and that is possible now.
 std::optional<raft::Configuration> Membership::wanted_change() const {
   raft::Configuration next = raft_.configuration();
@@ -80,6 +91,7 @@ std::optional<raft::Configuration> Membership::wanted_change() const {
     }
     return next;
   }
+  if (removals_wait_until_) return std::nullopt;
   for (const HostPort& address : removed_) {
     const auto server =
         std::ranges::find(next.servers, address.to_string(), &raft::Server::address);

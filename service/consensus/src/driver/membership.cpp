@@ -28,6 +28,7 @@ void Membership::stepped(const raft::Event& event) {
   if (raft_.leader() != 0) was_removed_ = false;
   if (told_.cluster != files_.cluster() || told_.fresh != is_empty()) introduce();
   if (std::exchange(leader_, raft_.leader()) != raft_.leader()) look_for_members();
+  begin_due_removal();
 }
 
 void Membership::announce(const MemberHealth& health) {

@@ -113,6 +113,7 @@ class Membership {
   // member_command.cpp
   std::optional<raft::Configuration> wanted_change() const;
   void begin_wanted_transfer();
+  void begin_due_removal();
   void forget_finished_requests(const raft::Configuration& next);
   bool has_majority_without(raft::ServerId removed) const;
 
@@ -127,6 +128,7 @@ class Membership {
   // What an operator has asked for, until it is done or this member no longer leads.
   std::vector<HostPort> added_;
   std::vector<HostPort> removed_;
+  std::optional<TimePoint> removals_wait_until_;
   bool is_change_posted_ = false;
   struct Transfer {
     raft::Term term = 0;
