@@ -157,7 +157,6 @@ void MemberChecks::check_leader(const Step& step) {
     });
     require(is_followed || !is_leader(), "elections", "stays the leader without a majority");
     require(!is_followed || is_leader(), "elections", "steps down, although a majority answers");
-    note_who_has_caught_up();
     knows_.heard.clear();
     knows_.transfer_to = 0;
   }
@@ -170,6 +169,7 @@ void MemberChecks::check_leader(const Step& step) {
                 step.sends_to<raft::AppendEntries>(server.id) != nullptr,
             "elections", "sends no heartbeat to {}", server.address);
     const raft::Index has = knows_.acknowledged[server.id];
+    if (is_leader() && !server.votes && is_caught_up(has)) knows_.caught_up.insert(server.id);
     require(!is_leader() || raft_->match_of(server.id) <= has, "replication",
             "believes that {} has more entries than it has acknowledged", server.address);
     require(step.sends_to<raft::TimeoutNow>(server.id) == nullptr ||

@@ -34,13 +34,10 @@ void MemberChecks::check_members_in_use() {
 }
 
 // A learner may lack as much as can be on its way to it.
-void MemberChecks::note_who_has_caught_up() {
+bool MemberChecks::is_caught_up(raft::Index has) const {
   const raft::Log& log = raft_->log();
-  for (const auto& [server, has] : knows_.acknowledged) {
-    if (has == 0 || has < log.base().index) continue;
-    if (log.bytes(std::min(has, before_.commit), before_.commit) < raft_->limits().in_flight_bytes)
-      knows_.caught_up.insert(server);
-  }
+  return has > 0 && has >= log.base().index &&
+         log.bytes(std::min(has, before_.commit), before_.commit) < raft_->limits().in_flight_bytes;
 }
 
 void MemberChecks::check_change(const raft::Configuration& next) {

@@ -104,7 +104,7 @@ class MemberChecks {
     std::set<raft::ServerId> votes;
     std::map<raft::ServerId, raft::Index> acknowledged;
     std::set<raft::ServerId> heard;      // since the last LeaderTimeout
-    std::set<raft::ServerId> caught_up;  // at some LeaderTimeout
+    std::set<raft::ServerId> caught_up;  // learners, at some step
     raft::ServerId transfer_to = 0;
   };
 
@@ -149,7 +149,7 @@ class MemberChecks {
 
   // membership_checks.cpp
   void check_members_in_use();
-  void note_who_has_caught_up();
+  bool is_caught_up(raft::Index has) const;
   void check_change(const raft::Configuration& next);
   void check_change_of(const raft::Server* old, const raft::Server* next);
 
