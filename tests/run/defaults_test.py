@@ -96,7 +96,7 @@ class Service(RunTest):
         self.assertIn(self.time_of_pause("at the next reconnection of c", restart), range(45, 60))
 
     def test_the_busiest_node_is_the_one_that_gets_the_requests(self):
-        self.assertIn("pause db2 for 10ms (aimed at busiest)", self.log_with("2.3s pause busiest for 10ms"))
+        self.assertIn("pause db2 for 10ms (aimed at the busiest node)", self.log_with("2.3s pause busiest for 10ms"))
 
     def test_a_reply_ends_in_the_middle(self):
         self.assertIn("got 'stor'", self.log_with("1.5s hang up (FIN) inside a message db2 -> c within 2s #3"))
@@ -125,7 +125,7 @@ class Defaults(RunTest):
                         "--duration", "5s", "--fault", "1s leave 2 free pages on the disk of a for 3s"], "8192 f")
 
     def test_clients_are_not_paused_once_a_check_depends_on_their_timing(self):
-        for check, text in (("@once", "for 1s (aimed at any-client)"), ("@rises", "a check depends on their timing")):
+        for check, text in (("@once", "fault: pause c"), ("@rises", "a check depends on their timing")):
             run = f"sleep 0.$PICCOLO_INDEX; echo {check} n $PICCOLO_INDEX; sleep 99"
             self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c]\ncount = 2\nrun = "{run}"\n')
             self.expect(0, ["replay", "1", "--duration", "3s", "--fault", "1s pause any-client for 1s"], text)

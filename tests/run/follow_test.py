@@ -100,7 +100,7 @@ list = {json.dumps(faults)}
             steps = self.path_in(self.expect(1, ONE))
             steps[2] = re.sub(r"shop at [\d.]+:\d+", "shop at ADDRESS", steps[2])
             self.assertEqual(steps[1:4], ["db: writes it to `ledger` (synced at T)",
-                                          f"fault: {RESET} (between shop at ADDRESS and db at 10.0.0.1:7777)",
+                                          f"fault: {RESET.removesuffix(' #1')} (between shop at ADDRESS and db at 10.0.0.1:7777)",
                                           "shop: gets connection_reset on its connection to db without a reply"])
             self.assertIn("shop -> db: GET /sync/order-4711 [Authorization: ***] (retry)", steps)
             self.assertEqual(steps.count("db: writes it to `ledger` (synced at T)"), 2)

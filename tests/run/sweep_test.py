@@ -40,7 +40,7 @@ class Hits(SweepTest):
                                for number, digit in enumerate(part["hits"], 1)
                                for bit, step in ((1, "reply"), (2, "call")) if int(digit) & bit}
                     lost, step = set(), None
-                    for fault, case, number in LOSS.findall(self.expect(0, ["replay", seed])):
+                    for fault, case, number in LOSS.findall(self.expect(0, ["replay", seed, "--verbose"])):
                         step = fault or step
                         if case:
                             lost.add((case, int(number), step))
