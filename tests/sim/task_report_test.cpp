@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <tuple>
+
 #include "catch.hpp"
 #include "piccolo/piccolo.hpp"
 #include "piccolo/sim/run_world.hpp"
@@ -19,7 +21,7 @@ constexpr int line_of_lock = __LINE__ + 1;
 Task<void> order(piccolo::Mutex& mutex) { const auto lock = co_await mutex.lock(); }
 
 constexpr int line_of_sleep = __LINE__ + 1;
-Task<void> refresh(Env& env) { const auto slept = co_await env.clock.sleep_for(250ms); }
+Task<void> refresh(Env& env) { std::ignore = co_await env.clock.sleep_for(250ms); }
 
 Task<void> serve(Env& env, int orders) {
   piccolo::Mutex mutex;
@@ -36,10 +38,10 @@ Task<void> stop_peers(Env& env) {
   scope.spawn(peers.run([](auto&&...) -> Task<void> { co_return; }));
   scope.cancel();
   co_await scope.join();
-  const auto slept = co_await env.clock.sleep_for(1h);
+  std::ignore = co_await env.clock.sleep_for(1h);
 }
 
-Task<void> leave(Env& env) { const auto slept = co_await env.clock.sleep_for(1ms); }
+Task<void> leave(Env& env) { std::ignore = co_await env.clock.sleep_for(1ms); }
 
 piccolo::sim::Violation failure_of(void (*add_check)(piccolo::sim::Simulation&)) {
   const auto build = [add_check](piccolo::sim::Simulation& sim) {

@@ -33,7 +33,10 @@ std::string shape_of_request(std::string_view text) {
 RequestMarks marks_of_request(HostPair hosts, std::string_view text, std::size_t bytes) {
   constexpr std::size_t characters_max = 4096;
   const std::uint64_t link = mix(hosts.caller, hosts.server);
-  if (text.empty()) return {link, mix(link, std::bit_width(bytes)), mix(link, bytes)};
+  if (text.empty()) {
+    const auto magnitude = static_cast<std::uint64_t>(std::bit_width(bytes));
+    return {link, mix(link, magnitude), mix(link, bytes)};
+  }
   text = text.substr(0, characters_max);
   const std::string shape = shape_of_request(text);
   const std::string_view kind = std::string_view(shape).substr(0, shape.find_first_of(" \r\n"));
