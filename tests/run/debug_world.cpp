@@ -38,7 +38,7 @@ struct Shard {
   int epoch = 4242;
 };
 
-Task<void> idle(Env& env) { const auto slept = co_await env.clock.sleep_for(1h); }
+Task<void> idle(Env& env) { [[maybe_unused]] const auto slept = co_await env.clock.sleep_for(1h); }
 
 Task<void> crowd(Env& env) {
   Scope scope(env.executor);
