@@ -55,7 +55,7 @@ TEST_CASE("the command line takes the words of the store, and those of 0.6.0") {
   for (const Arguments& each :
        {parsed({"backup", "file", "--to", "a:1", "--ca", "c", "--identity", "me", "--timeout=5s"}),
         parsed({"backup", "-o", "file", "a:1", "--cacert", "c", "--cert", "me.crt", "--key",
-                "me.key", "--timeout", "5"})}) {
+                "me.key", "--timeout", "5s"})}) {
     CHECK(each.text("output") == "file");
     CHECK(each.text("to") == "a:1");
     CHECK(each.text("cacert") == "c");
@@ -115,8 +115,8 @@ TEST_CASE("`status` shows a healthy group as text and as JSON") {
   const GroupStatus status = status_of(group);
   CHECK(status.is_healthy());
   CHECK(!status.lacks_leader());
-  CHECK(status.text() ==
-        "n1:7000: member n1:7001, leader, version 1 of 1, 5 commands, ready\n"
+  CHECK(status.text() == "n1:7000: member n1:7001, leader, version 1 of 1, 5 commands, ready\n");
+  CHECK(status.remarks() ==
         "group 00000000000000ab, format 1 of 2, not upgraded because n3:7001 runs with "
         "--hold-versions\n");
   for (const char* const part :
@@ -161,7 +161,7 @@ TEST_CASE("`status` fails for separate groups of 0.6.0, which have no id") {
 TEST_CASE("`status` of a group of 0.6.0 has the word `leader` only in the leader's line") {
   std::vector<Status> group = healthy_group();
   for (Status& status : group) status.group = 0;
-  const std::string text = status_of(group).text();
+  const std::string text = status_of(group).text() + status_of(group).remarks();
   CHECK(text.ends_with("because n1:7001 was built with an earlier Piccolo\n"));
   CHECK(text.find("leader") == text.rfind("leader"));
 }

@@ -181,7 +181,7 @@ class OneMember(Group):
             ([], "missing command"), (["start"], "use one of serve, status"), (["serve"], "needs --directory DIR"),
             (["status", "--to"], "--to needs a value"), (["status", "--to", "host"], "not a host with a port"),
             (["status", *to, *to], "given twice"), (["status", *to, "--directory", "a"], "has no option --directory"),
-            (["status", *to, "--timeout", "5x"], "such as 500ms"), (["status", *to, "now"], "unexpected argument `now`"),
+            (["status", *to, "--timeout", "5"], "such as 500ms"), (["status", *to, "now"], "unexpected argument `now`"),
             (["call", *to], "missing argument"), (["call", *to, "Sub"], "use one of Add KEY AMOUNT, Clear"),
             (["call", *to, "Add", "x"], "needs 2 values"), (["call", *to, "Add", "x", "1.5"], "got `1.5` as value 2"),
             (["add-member", *to, to[1]], "is a client port"),
@@ -252,7 +252,9 @@ class Status(Group):
         self.assertEqual(self.ask("call", "Add", "x", "1"), "2")
         self.ask("call", "Clear", "x", code=1)
         self.until_ready(version=1, newest_version=2)
-        self.assertIn(f"not upgraded because {self.address['a']} runs with --hold-versions", self.ask("status"))
+        status = self.run_program("status", "--to", self.client["a"], "--timeout", "60s")
+        self.assertRegex(status.stdout, r"\A.*, ready\n\Z")
+        self.assertIn(f"not upgraded because {self.address['a']} runs with --hold-versions", status.stderr)
         self.stop("a")
         self.start("a", "1")
         self.assertEqual(self.ask("call", "Add", "x", "1"), "3")
@@ -270,7 +272,7 @@ class Access(Group):
             self.start(name)
         a, b = self.client["a"], self.client["b"]
         pair = ["--tls", "--cacert", "tls/ca.crt", "--cert", "tls/client-app.crt", "--key", "tls/client-app.key",
-                "--timeout", "60"]
+                "--timeout", "60s"]
         identity = ["--ca", "tls/ca.crt", "--identity", "tls/client-app.crt", "--timeout", "60s"]
         for options, to, (show, lead, remove, add, backup) in [
             (pair, [a, b], ["member list", "member lead", "member remove", "member add", "backup -o"]),

@@ -176,7 +176,7 @@ TEST_CASE("no timer runs in the old format, and the log and the status say so") 
   CHECK(lab.status(0).held_back == "n3:7001 was built with an earlier Piccolo");
   replication::detail::GroupStatus group("Tally");
   for (const ProcessId node : {0U, 1U, 2U}) group.add(lab.client_addresses[node], lab.status(node));
-  CHECK(group.text().contains("no timer runs until the group uses format 2\n"));
+  CHECK(group.remarks().contains("no timer runs until the group uses format 2\n"));
   CHECK(group.json().contains("\"timers_stopped\": true"));
   CHECK(group.is_healthy());
 

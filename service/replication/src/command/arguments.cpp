@@ -303,11 +303,7 @@ std::uint16_t Arguments::port(std::string_view option) const {
 }
 
 Duration Arguments::duration(std::string_view option) const {
-  Result<Duration> value = parse_duration(text(option));
-  // The store's commands take a number of seconds.
-  if (!value && option == "timeout" &&
-      text(option).find_first_not_of("0123456789") == std::string::npos)
-    value = parse_duration(text(option) + "s");
+  const Result<Duration> value = parse_duration(text(option));
   if (value && *value > Duration(0)) return *value;
   throw UsageError(fmt::format("--{}: `{}` is not a positive time such as 500ms or 10s", option,
                                printable(text(option))));

@@ -160,7 +160,13 @@ Task<void> ClientCommand::status(Env& env, ClientBase& client) {
     Result<Status> leader = co_await client.status_of_leader(timeout_);
     group.set_leader(std::move(leader));
   }
-  fmt::print("{}", arguments_.has("json") ? group.json() : group.text());
+  if (arguments_.has("json")) {
+    fmt::print("{}", group.json());
+  } else {
+    fmt::print("{}", group.text());
+    std::fflush(stdout);  // so that both streams are in order if they go to one file
+    fmt::print(stderr, "{}", group.remarks());
+  }
   if (!group.is_healthy()) exit_code_ = exit_failed;
 }
 

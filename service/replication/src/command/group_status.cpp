@@ -145,17 +145,22 @@ std::string GroupStatus::text() const {
                         row.client_address, one_line(each.address), one_line(each.role),
                         each.version, each.newest_version, each.commands, state_of(each));
   }
+  for (const std::string& problem : problems()) text += one_line(problem) + "\n";
+  return text;
+}
+
+std::string GroupStatus::remarks() const {
+  std::string text;
   if (const Status* const known = leader(); known != nullptr && known->group != 0) {
-    text += fmt::format(
+    text = fmt::format(
         "group {}, format {} of {}{}\n", id_of(*known), known->format, known->newest_format,
         known->held_back.empty() ? "" : ", not upgraded because " + one_line(known->held_back));
   } else if (known != nullptr) {
     // Scripts for 0.6.0 find the leader's line by that word, so this line avoids it.
-    text += fmt::format("format 1, not upgraded because {} was built with an earlier Piccolo\n",
-                        one_line(known->address));
+    text = fmt::format("format 1, not upgraded because {} was built with an earlier Piccolo\n",
+                       one_line(known->address));
   }
   if (are_timers_stopped()) text += "no timer runs until the group uses format 2\n";
-  for (const std::string& problem : problems()) text += one_line(problem) + "\n";
   return text;
 }
 

@@ -24,8 +24,10 @@ class GroupStatus {
   void set_leader(Result<Status> status) { asked_leader_ = std::move(status); }
 
   bool is_healthy() const;
-  // Both end with a newline.
+  // One line for each member, and one for each problem. Scripts rely on there being no others.
   std::string text() const;
+  // The lines about the group that are no problems.
+  std::string remarks() const;
   std::string json() const;
 
  private:
