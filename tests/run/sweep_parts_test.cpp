@@ -4,11 +4,11 @@
 #include "sweep/sweep_parts.hpp"
 
 #include <algorithm>
-#include <catch2/catch.hpp>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "catch.hpp"
 #include "faults/suite_seeds.hpp"
 #include "piccolo/core/random.hpp"
 #include "sweep/pass_follower.hpp"

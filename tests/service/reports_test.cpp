@@ -1,7 +1,6 @@
 // What the log and the failures of a C++ world say about its nodes.
 
-#include <catch2/catch.hpp>
-
+#include "catch.hpp"
 #include "piccolo/rpc.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
