@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
@@ -62,6 +63,9 @@ using namespace std::chrono_literals;
 struct Configuration {
   static inline bool exists = false;
   Configuration() { exists = true; }
+  ~Configuration() { exists = false; }
+  Configuration(const Configuration&) = delete;
+  Configuration& operator=(const Configuration&) = delete;
 };
 BOOST_TEST_GLOBAL_CONFIGURATION(Configuration);
 bool is_configured() { return Configuration::exists; }
@@ -176,19 +180,30 @@ int lacks_a_call() {
 #endif
 
 #ifdef WITH_BOOST_TEST
-int runs_a_test() {
-  namespace utf = boost::unit_test;
-  utf::test_case* const test =
-      utf::make_test_case([] { SOFT(is_configured()); }, "own", __FILE__, __LINE__);
-  test->p_default_status.value = utf::test_unit::RS_ENABLED;
+namespace utf = boost::unit_test;
+
+// Runs one test as a program does that has its own `main`.
+void run_own_test(void (*body)()) {
+  std::array<std::string, 3> words{"own", "--log_format=XML", "--run_test=own"};
+  std::array arguments{words[0].data(), words[1].data(), words[2].data()};
+  utf::framework::init([](int, char**) -> utf::test_suite* { return nullptr; }, arguments.size(),
+                       arguments.data());
   static std::ostringstream log;
-  utf::unit_test_log.add_format(utf::OF_XML);
-  utf::unit_test_log.set_threshold_level(utf::OF_XML, utf::log_all_errors);
-  utf::unit_test_log.set_stream(utf::OF_XML, log);
-  utf::unit_test_log.configure();
-  utf::framework::run(test);
-  SOFT(log.str().ends_with("</TestLog>"));
-  return fails();
+  utf::unit_test_log.set_stream(log);
+  utf::framework::master_test_suite().add(utf::make_test_case(body, "own", __FILE__, __LINE__));
+  utf::framework::finalize_setup_phase();
+  utf::framework::run();
+  if (is_configured() || !log.str().ends_with("</TestLog>")) std::abort();
+}
+
+int passes_own_test() {
+  run_own_test([] { SOFT(is_configured()); });
+  return 0;
+}
+
+int fails_own_test() {
+  run_own_test([] { fails(); });
+  return 0;
 }
 #endif
 
@@ -218,7 +233,8 @@ FUNCTIONS_TEST {
   expect_failure(as_client(&lacks_a_call), "c", "never called");
 #endif
 #ifdef WITH_BOOST_TEST
-  expect_failure(as_client(&runs_a_test), "c", "owner == \"bob\"");
+  SOFT(!run(as_client(&passes_own_test)).violation);
+  expect_failure(as_client(&fails_own_test), "c", "an assertion of Boost.Test failed");
 #endif
 #ifdef WITH_DOCTEST
   SOFT(run(as_client(&has_own_handler)).violation.value_or(sim::Violation()).invariant == "crash");

@@ -7,6 +7,7 @@
 #include <boost/test/framework.hpp>
 #include <boost/test/output/compiler_log_formatter.hpp>
 #include <boost/test/results_collector.hpp>
+#include <boost/test/results_reporter.hpp>
 #include <boost/test/test_tools.hpp>
 #include <boost/test/tree/observer.hpp>
 #include <boost/test/tree/test_unit.hpp>
@@ -14,7 +15,10 @@
 #include <boost/test/unit_test_monitor.hpp>
 #include <boost/test/unit_test_parameters.hpp>
 #include <cstddef>
+#include <cstdlib>
+#include <limits>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <sstream>
 #include <string>
@@ -118,25 +122,46 @@ struct Access {
 };
 template struct Access<&boost::execution_monitor::m_custom_translators>;
 
-// Outside of `framework::run`, Boost.Test ignores all assertions. While this exists, `run` creates
-// no fixture, and ends with an exception as soon as its tests are in progress.
+struct Interruption {};
+
+// Ends `framework::run` with an exception. This observer is the first, so no other gets the event
+// at which it throws. Tests are not yet in progress at `test_start`, but they are at the next
+// event.
 class Interrupter final : public utf::test_observer {
  public:
-  struct Interruption {};
-
   Interrupter() { utf::framework::register_observer(*this); }
   ~Interrupter() {  // NOLINT(modernize-use-override): virtual only with some compilers
     utf::framework::deregister_observer(*this);
-    translators_ = own_translators_;
   }
   Interrupter(const Interrupter&) = delete;
   Interrupter& operator=(const Interrupter&) = delete;
 
+  int priority() override { return std::numeric_limits<int>::min(); }
+  void test_unit_start(const utf::test_unit&) override { throw Interruption(); }
+  // Boost.Test catches the first of these exceptions, and reports it to the second function.
+  void test_start(utf::counter_t, utf::test_unit_id) override { throw Interruption(); }
+  void exception_caught(const boost::execution_exception&) override { throw Interruption(); }
+};
+
+// Outside of `framework::run`, Boost.Test ignores all assertions. While this exists, `run` creates
+// no fixture, and is interrupted as soon as its tests are in progress, which they then remain.
+class Pretence final : public utf::test_observer {
+ public:
+  Pretence() { utf::framework::register_observer(*this); }
+  ~Pretence() {  // NOLINT(modernize-use-override): virtual only with some compilers
+    utf::framework::deregister_observer(*this);
+    translators_ = own_translators_;
+  }
+  Pretence(const Pretence&) = delete;
+  Pretence& operator=(const Pretence&) = delete;
+
   // Observers are ordered by priority and then by address. So this one, on the stack above `run`,
   // follows that of `run` itself, which Boost 1.74 only initialises in its `test_start`. The global
   // configurations have a later priority.
-  void test_start(utf::counter_t, utf::test_unit_id) override { translators_.reset(new Omitter()); }
-  void test_unit_start(const utf::test_unit&) override { throw Interruption(); }
+  void test_start(utf::counter_t, utf::test_unit_id) override {
+    translators_.reset(new Omitter());
+    interrupter_.emplace();
+  }
 
  private:
   // Boost.Test creates each global configuration by asking the translators to call a function.
@@ -147,45 +172,47 @@ class Interrupter final : public utf::test_observer {
 
   Translators& translators_ = translators_of(utf::unit_test_monitor_t::instance());
   Translators own_translators_ = translators_;
+  std::optional<Interrupter> interrupter_;
 };
 
-[[gnu::noinline]] inline void run_in_own_frame(const utf::test_case* test) {
-  utf::framework::run(test);
+// It is not inlined, so that `run` has a frame below that of the `Pretence`.
+[[gnu::noinline]] inline void run_until_interrupted(const utf::test_case* empty) {
+  using Filters = std::vector<std::string>;
+  // The user's filters would disable the test, and `run` refuses to begin without one.
+  auto& filters = const_cast<Filters&>(
+      utf::runtime_config::get<Filters>(utf::runtime_config::btrt_run_filters));
+  Filters own_filters = std::exchange(filters, {});
+  try {
+    utf::framework::run(empty, false);
+  } catch (const Interruption&) {
+    filters = std::move(own_filters);
+  }
 }
 
-// If the function runs tests itself, Boost.Test takes that for a nested run, and does not create
-// the global configurations. So at the first test, this begins a full run, and interrupts it again.
-// Nor does a nested run end the logs, although some formats, such as JUnit, are only written then.
-class Configurator final : public utf::test_observer {
+// If the function runs tests itself, Boost.Test would take that for a nested run, which has no
+// global configurations, and neither starts nor finishes the observers and logs. `framework::init`
+// replaces the format of reports, so the destructor of this one ends the pretended run in time.
+class Handover final : public utf::results_reporter::format {
  public:
-  explicit Configurator(const utf::test_case* empty) : empty_(empty) {
-    utf::framework::register_observer(*this);
-  }
+  static inline bool is_exiting = false;
 
-  void test_start(utf::counter_t, utf::test_unit_id id) override {
-    is_full_run_ = is_full_run_ || id != empty_->p_id;
+  explicit Handover(const utf::test_case* empty) : empty_(empty) {}
+  ~Handover() override {
+    if (is_exiting) return;
+    Interrupter interrupter;
+    run_until_interrupted(empty_);
   }
-  void test_unit_start(const utf::test_unit& unit) override {
-    if (&unit == empty_) throw Interrupter::Interruption();
-    if (outermost_ == nullptr) outermost_ = &unit;
-    if (std::exchange(has_configured_, true)) return;
-    try {
-      utf::framework::run(empty_, false);
-    } catch (const Interrupter::Interruption&) {  // NOLINT(bugprone-empty-catch): as intended
-    }
-  }
+  Handover(const Handover&) = delete;
+  Handover& operator=(const Handover&) = delete;
 
-  void test_unit_finish(const utf::test_unit& unit, unsigned long /*microseconds*/) override {
-    if (&unit != outermost_) return;
-    outermost_ = nullptr;
-    if (!std::exchange(is_full_run_, false)) utf::unit_test_log_t::instance().test_finish();
-  }
+  void results_report_start(std::ostream&) override {}
+  void results_report_finish(std::ostream&) override {}
+  void test_unit_report_start(const utf::test_unit&, std::ostream&) override {}
+  void test_unit_report_finish(const utf::test_unit&, std::ostream&) override {}
+  void do_confirmation_report(const utf::test_unit&, std::ostream&) override {}
 
  private:
   const utf::test_case* empty_;
-  const utf::test_unit* outermost_ = nullptr;  // of the run that the function has begun
-  bool is_full_run_ = false;                   // that run is not nested, so it ends the logs itself
-  bool has_configured_ = false;
 };
 
 inline void watch_process(Sink& sink) {
@@ -193,15 +220,15 @@ inline void watch_process(Sink& sink) {
   std::array<char*, 2> arguments{name.data(), nullptr};
   int count = 1;
   utf::runtime_config::init(count, arguments.data());
-  utf::test_case* const test = utf::make_test_case([] {}, name, __FILE__, __LINE__);
-  test->p_default_status.value = utf::test_unit::RS_ENABLED;
-  try {
-    Interrupter interrupter;
-    run_in_own_frame(test);
-  } catch (const Interrupter::Interruption&) {  // NOLINT(bugprone-empty-catch): as intended
+  utf::test_case* const empty = utf::make_test_case([] {}, name, __FILE__, __LINE__);
+  empty->p_default_status.value = utf::test_unit::RS_ENABLED;
+  {
+    Pretence pretence;
+    run_until_interrupted(empty);
   }
   [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
-  [[maybe_unused]] static const auto* const configurator = new Configurator(test);
+  utf::results_reporter::set_format(std::make_unique<Handover>(empty).release());
+  static_cast<void>(std::atexit([] { Handover::is_exiting = true; }));
   // Each assertion copies its file name into one string, which threads must not reallocate.
   constexpr std::size_t path_max = 4096;
   utf::unit_test_log_t::instance()
