@@ -124,9 +124,8 @@ template struct Access<&boost::execution_monitor::m_custom_translators>;
 
 struct Interruption {};
 
-// Ends `framework::run` with an exception. This observer is the first, so no other gets the event
-// at which it throws. Tests are not yet in progress at `test_start`, but they are at the next
-// event.
+// Ends `framework::run` with an exception: before its tests are in progress, or, if it has missed
+// `test_start`, as soon as they are. It is the first observer, so no other gets that event.
 class Interrupter final : public utf::test_observer {
  public:
   Interrupter() { utf::framework::register_observer(*this); }
@@ -197,7 +196,7 @@ class Handover final : public utf::results_reporter::format {
   static inline bool is_exiting = false;
 
   explicit Handover(const utf::test_case* empty) : empty_(empty) {}
-  ~Handover() override {
+  ~Handover() override {  // NOLINT(bugprone-exception-escape): the filters are always strings
     if (is_exiting) return;
     Interrupter interrupter;
     run_until_interrupted(empty_);
