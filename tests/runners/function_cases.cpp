@@ -182,27 +182,34 @@ int lacks_a_call() {
 #ifdef WITH_BOOST_TEST
 namespace utf = boost::unit_test;
 
-// Runs one test as a program does that has its own `main`.
+// Runs one test, which expects one failure, as a program does that has its own `main`.
 void run_own_test(void (*body)()) {
-  std::array<std::string, 3> words{"own", "--log_format=XML", "--run_test=own"};
+  std::array<std::string, 3> words{"own", "--logger=XML", "--run_test=own"};
   std::array arguments{words[0].data(), words[1].data(), words[2].data()};
   utf::framework::init([](int, char**) -> utf::test_suite* { return nullptr; }, arguments.size(),
                        arguments.data());
   static std::ostringstream log;
   utf::unit_test_log.set_stream(log);
-  utf::framework::master_test_suite().add(utf::make_test_case(body, "own", __FILE__, __LINE__));
+  utf::framework::master_test_suite().add(utf::make_test_case(body, "own", __FILE__, __LINE__), 1);
   utf::framework::finalize_setup_phase();
   utf::framework::run();
+  utf::framework::shutdown();
   if (is_configured() || !log.str().ends_with("</TestLog>")) std::abort();
 }
 
 int passes_own_test() {
-  run_own_test([] { SOFT(is_configured()); });
+  run_own_test([] {
+    SOFT(is_configured());
+    fails();
+  });
   return 0;
 }
 
 int fails_own_test() {
-  run_own_test([] { fails(); });
+  run_own_test([] {
+    fails();
+    fails();
+  });
   return 0;
 }
 #endif
@@ -233,7 +240,7 @@ FUNCTIONS_TEST {
   expect_failure(as_client(&lacks_a_call), "c", "never called");
 #endif
 #ifdef WITH_BOOST_TEST
-  SOFT(!run(as_client(&passes_own_test)).violation);
+  if (const auto own = run(as_client(&passes_own_test)).violation) ALWAYS_FAIL(own->full_text());
   expect_failure(as_client(&fails_own_test), "c", "an assertion of Boost.Test failed");
 #endif
 #ifdef WITH_DOCTEST

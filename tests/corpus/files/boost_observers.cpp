@@ -27,7 +27,7 @@ struct Configuration {
 };
 BOOST_TEST_GLOBAL_CONFIGURATION(Configuration);
 
-BOOST_AUTO_TEST_CASE(adds) { BOOST_TEST(1 + 1 == 2); }
+BOOST_AUTO_TEST_CASE(adds, *utf::expected_failures(1)) { BOOST_TEST(1 + 1 == 3); }
 BOOST_AUTO_TEST_CASE(subtracts) { BOOST_TEST(2 - 1 == 1); }
 
 int run_tests(int argc, char** argv) {
@@ -39,7 +39,8 @@ int run_tests(int argc, char** argv) {
 }
 
 void build(piccolo::sim::Simulation& sim) {
-  piccolo::programs::add_node(sim, sim.add_host("a"), "a", {&run_tests, {"--run_test=adds"}});
+  piccolo::programs::add_node(sim, sim.add_host("a"), "a",
+                              {&run_tests, {"--run_test=adds", "--logger=XML"}});
 }
 
 int main(int argc, char** argv) { return piccolo::sim::run(argc, argv, &build); }

@@ -66,6 +66,7 @@ class EntryRecorder final : public utf::output::compiler_log_formatter {
 class Observer final : public utf::test_observer {
  public:
   static inline Sink* sink = nullptr;
+  static inline bool is_in_function = false;
 
   Observer() {
     for (const auto format : {utf::OF_CLF, utf::OF_XML})
@@ -85,11 +86,22 @@ class Observer final : public utf::test_observer {
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
 
+  // After the observer of `run` itself, which Boost 1.74 leaves uninitialised until its turn.
+  int priority() override { return 1; }
   void assertion_result(utf::assertion_result result) override {
-    if (result == utf::AR_FAILED) sink->fail(entry_.file, entry_.line, entry_.text.str());
+    if (result == utf::AR_FAILED && !is_expected())
+      sink->fail(entry_.file, entry_.line, entry_.text.str());
   }
 
  private:
+  // By a test case that a function runs itself. The collector has not yet counted this failure.
+  static bool is_expected() {
+    const utf::test_unit_id id = utf::framework::current_test_case_id();
+    return is_in_function && id != utf::INV_TEST_UNIT_ID &&
+           utf::results_collector_t::instance().results(id).p_assertions_failed <
+               utf::framework::current_test_unit().p_expected_failures;
+  }
+
   utf::unit_test_log_t& log_ = utf::unit_test_log_t::instance();
   bool has_recorder_ = log_.get_formatter(utf::OF_CUSTOM_LOGGER) == nullptr;
   std::vector<std::pair<utf::output_format, utf::log_level>> levels_;
@@ -226,12 +238,18 @@ inline void watch_process(Sink& sink) {
     run_until_interrupted(empty);
   }
   [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
+  Observer::is_in_function = true;
+  // The function's own run keeps the levels of its logs, so disable them in another way.
+  utf::unit_test_log_t& log = utf::unit_test_log_t::instance();
+  for (const auto format : {utf::OF_CLF, utf::OF_XML})
+    log.set_threshold_level(format, utf::log_all_errors);
+  log.set_format(utf::OF_CUSTOM_LOGGER);
+  log.configure();
   utf::results_reporter::set_format(std::make_unique<Handover>(empty).release());
   static_cast<void>(std::atexit([] { Handover::is_exiting = true; }));
   // Each assertion copies its file name into one string, which threads must not reallocate.
   constexpr std::size_t path_max = 4096;
-  utf::unit_test_log_t::instance()
-      << utf::log::begin(std::string(path_max, ' '), 0) << utf::log::end();
+  log << utf::log::begin(std::string(path_max, ' '), 0) << utf::log::end();
 }
 #else
 inline constexpr void (*watch_process)(Sink&) = nullptr;
