@@ -197,6 +197,23 @@ void run_own_test(void (*body)()) {
   if (is_configured() || !log.str().ends_with("</TestLog>")) std::abort();
 }
 
+struct Global {
+  std::string owner;
+  ~Global() {  // NOLINT(bugprone-exception-escape): a soft assertion does not throw
+    if (!owner.empty()) soft(owner);
+  }
+} global;
+
+int passes_in_a_global() {
+  global.owner = "bob";
+  return 0;
+}
+
+int fails_in_a_global() {
+  global.owner = "alice";
+  return 0;
+}
+
 int passes_own_test() {
   run_own_test([] {
     SOFT(is_configured());
@@ -242,6 +259,8 @@ FUNCTIONS_TEST {
 #ifdef WITH_BOOST_TEST
   if (const auto own = run(as_client(&passes_own_test)).violation) ALWAYS_FAIL(own->full_text());
   expect_failure(as_client(&fails_own_test), "c", "an assertion of Boost.Test failed");
+  SOFT(!run(as_client(&passes_in_a_global)).violation);
+  expect_failure(as_client(&fails_in_a_global), "c", "owner == \"bob\"");
 #endif
 #ifdef WITH_DOCTEST
   SOFT(run(as_client(&has_own_handler)).violation.value_or(sim::Violation()).invariant == "crash");

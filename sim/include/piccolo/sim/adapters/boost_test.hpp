@@ -16,6 +16,7 @@
 #include <boost/test/unit_test_parameters.hpp>
 #include <cstddef>
 #include <cstdlib>
+#include <ios>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -225,6 +226,17 @@ class Handover final : public utf::results_reporter::format {
  private:
   const utf::test_case* empty_;
 };
+
+// Boost.Test creates its log and its state on first use. A function's run is still in progress when
+// the user's global objects are destroyed, so both must be older than those objects.
+struct EarlyUse {
+  EarlyUse() {
+    utf::unit_test_log_t::instance().get_formatter(utf::OF_CLF);
+    utf::framework::test_in_progress();
+  }
+  std::ios_base::Init streams;
+};
+[[gnu::init_priority(101)]] inline const EarlyUse early_use;
 
 inline void watch_process(Sink& sink) {
   std::string name = "function";
