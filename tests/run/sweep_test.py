@@ -1,9 +1,12 @@
 """The sweep of a test suite, and the warning about a client that never recovers."""
 
 import re
+import signal
+import subprocess
 import tomllib
 from pathlib import Path
 
+import support
 from support import main, piccolo
 from workspace import RunTest
 
@@ -93,6 +96,15 @@ class Progress(SweepTest):
         output = self.expect(0, ["--seeds", f"1..{more + 3}", *QUICK], "sweep of `tests`: complete; each of 25 requests")
         self.assertNotIn("not complete", output)
         self.expect(6, [*FINISH, "--seeds", "1..2"], "is not complete: raise the end of --seeds")
+
+    def test_an_interrupted_sweep_does_not_blame_its_seeds(self):
+        self.describe("gives-up", MIXED * 400, top="passes = 1")  # far too long to finish
+        with subprocess.Popen([support.PICCOLO, *FINISH, "--jobs", "1"], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                              text=True) as run:
+            self.assertTrue(any(re.match(r"[1-9]\d*/\d+ seeds", line) for line in run.stderr))
+            run.send_signal(signal.SIGINT)
+            output = run.communicate()[0]
+        self.assertIn("is not complete: the campaign was interrupted", output)
 
     def test_any_range_finishes_with_any_number_of_workers(self):
         self.describe("fixture gives-up", MIXED)

@@ -101,6 +101,7 @@ std::string tell_sweep(const CampaignHead& head, const Sweep& sweep) {
 std::string why_unfinished(const Report& report, const Sweep& sweep) {
   if (sweep.is_by_kind) return "it can only hit one request of each kind; see above";
   if (report.result.end == CampaignEnd::time_budget) return "raise --time-budget";
+  if (report.result.end == CampaignEnd::interrupted) return "the campaign was interrupted";
   if (report.head.has_last_seed) return "raise the end of --seeds";
   return "the seeds that aimed at the remaining requests did not hit them; those may depend on "
          "timing, or a limit on faults may prevent it";
