@@ -85,6 +85,9 @@ int passes() {
   HARMLESS();
   std::cout << "function_cases.cpp:1: Failure\nFAILED:\nERROR: CHECK( a ) is NOT correct!\n";
   for (const int each : {SIGTERM, SIGSEGV, SIGABRT}) SOFT((std::signal(each, SIG_DFL) == SIG_DFL));
+  stack_t stack{};
+  sigaltstack(nullptr, &stack);
+  SOFT(stack.ss_flags == SS_DISABLE);
   SOFT(!is_configured());
   return 0;
 }
@@ -164,11 +167,40 @@ int fails_at_exit() {
   return std::atexit([] { ALWAYS_FAIL("at the exit"); });
 }
 
+struct Global {
+  std::string owner;
+  ~Global() {  // NOLINT(bugprone-exception-escape): a soft assertion does not throw
+    if (!owner.empty()) soft(owner);
+  }
+} global;
+
+[[maybe_unused]] int passes_in_a_global() {
+  global.owner = "bob";
+  return 0;
+}
+
+int fails_in_a_global() {
+  global.owner = "alice";
+  return 0;
+}
+
 void check_places() {
   expect_failure(as_client(&fails_in_a_thread), "c", "count == 2");
   for (const auto function : {&fails_in_a_child, &fails_and_is_killed, &fails_without_descriptors})
     expect_failure(as_client(function), "c", "owner == \"bob\"");
   expect_failure(as_client(&fails_at_exit), "c", "at the exit");
+}
+
+// GoogleTest and Catch2 destroy their own state before such an object.
+void check_global_objects() {
+#ifndef WITH_CATCH2
+  SOFT(!run(as_client(&passes_in_a_global)).violation);
+#endif
+#if defined(WITH_BOOST_TEST) || defined(WITH_DOCTEST)
+  expect_failure(as_client(&fails_in_a_global), "c", "owner == \"bob\"");
+#else
+  SOFT(run(as_client(&fails_in_a_global)).violation.has_value());
+#endif
 }
 
 #ifdef WITH_MOCKS
@@ -197,20 +229,23 @@ void run_own_test(void (*body)()) {
   if (is_configured() || !log.str().ends_with("</TestLog>")) std::abort();
 }
 
-struct Global {
-  std::string owner;
-  ~Global() {  // NOLINT(bugprone-exception-escape): a soft assertion does not throw
-    if (!owner.empty()) soft(owner);
-  }
-} global;
-
-int passes_in_a_global() {
-  global.owner = "bob";
+int reads_its_case() {
+  if (!utf::framework::test_in_progress()) std::abort();
+  const utf::test_case& test = utf::framework::current_test_case();
+  SOFT(test.p_name.get() == "function");
+  SOFT(test.p_parent_id.get() == utf::framework::master_test_suite().p_id.get());
   return 0;
 }
 
-int fails_in_a_global() {
-  global.owner = "alice";
+int prints_a_message() {
+  static std::ostringstream log;
+  utf::unit_test_log.set_stream(log);
+  utf::unit_test_log.set_threshold_level(utf::log_messages);
+  utf::unit_test_log.configure();
+  BOOST_TEST_MESSAGE("a message");
+  BOOST_WARN_MESSAGE(false, "a warning");
+  SOFT(log.str().contains("a message"));
+  SOFT(log.str().contains("in \"function\": a warning"));
   return 0;
 }
 
@@ -253,14 +288,15 @@ FUNCTIONS_TEST {
   SOFT(passed.trace_hash == run(as_client(&passes)).trace_hash);
   check_roles();
   check_places();
+  check_global_objects();
 #ifdef WITH_MOCKS
   expect_failure(as_client(&lacks_a_call), "c", "never called");
 #endif
 #ifdef WITH_BOOST_TEST
-  if (const auto own = run(as_client(&passes_own_test)).violation) ALWAYS_FAIL(own->full_text());
+  for (const auto function : {&reads_its_case, &prints_a_message, &passes_own_test}) {
+    if (const auto wrong = run(as_client(function)).violation) ALWAYS_FAIL(wrong->full_text());
+  }
   expect_failure(as_client(&fails_own_test), "c", "an assertion of Boost.Test failed");
-  SOFT(!run(as_client(&passes_in_a_global)).violation);
-  expect_failure(as_client(&fails_in_a_global), "c", "owner == \"bob\"");
 #endif
 #ifdef WITH_DOCTEST
   SOFT(run(as_client(&has_own_handler)).violation.value_or(sim::Violation()).invariant == "crash");

@@ -14,6 +14,8 @@
 #include <boost/test/unit_test_log.hpp>
 #include <boost/test/unit_test_monitor.hpp>
 #include <boost/test/unit_test_parameters.hpp>
+#include <cfenv>
+#include <csetjmp>
 #include <cstddef>
 #include <cstdlib>
 #include <ios>
@@ -31,6 +33,14 @@
 namespace piccolo::detail::adapters::for_boost {
 
 namespace utf = boost::unit_test;
+
+// The test case in which the process of a function node runs. It is invalid in other processes.
+inline utf::test_unit_id pretended_case = utf::INV_TEST_UNIT_ID;
+
+inline bool is_in_real_test() {
+  const utf::test_unit_id id = utf::framework::current_test_case_id();
+  return id != utf::INV_TEST_UNIT_ID && id != pretended_case;
+}
 
 struct Entry {
   std::string file;
@@ -67,7 +77,6 @@ class EntryRecorder final : public utf::output::compiler_log_formatter {
 class Observer final : public utf::test_observer {
  public:
   static inline Sink* sink = nullptr;
-  static inline bool is_in_function = false;
 
   Observer() {
     for (const auto format : {utf::OF_CLF, utf::OF_XML})
@@ -97,10 +106,10 @@ class Observer final : public utf::test_observer {
  private:
   // By a test case that a function runs itself. The collector has not yet counted this failure.
   static bool is_expected() {
-    const utf::test_unit_id id = utf::framework::current_test_case_id();
-    return is_in_function && id != utf::INV_TEST_UNIT_ID &&
-           utf::results_collector_t::instance().results(id).p_assertions_failed <
-               utf::framework::current_test_unit().p_expected_failures;
+    if (pretended_case == utf::INV_TEST_UNIT_ID || !is_in_real_test()) return false;
+    const utf::test_unit& test = utf::framework::current_test_unit();
+    return utf::results_collector_t::instance().results(test.p_id).p_assertions_failed <
+           test.p_expected_failures;
   }
 
   utf::unit_test_log_t& log_ = utf::unit_test_log_t::instance();
@@ -137,8 +146,96 @@ template struct Access<&boost::execution_monitor::m_custom_translators>;
 
 struct Interruption {};
 
-// Ends `framework::run` with an exception: before its tests are in progress, or, if it has missed
-// `test_start`, as soon as they are. It is the first observer, so no other gets that event.
+// Gives a command-line option of Boost.Test its empty value while this exists.
+template <class Value>
+class Cleared {
+ public:
+  explicit Cleared(const std::string& name)
+      : place_(const_cast<Value&>(utf::runtime_config::get<Value>(name))),
+        own_(std::exchange(place_, {})) {}
+  ~Cleared() { place_ = std::move(own_); }
+  Cleared(const Cleared&) = delete;
+  Cleared& operator=(const Cleared&) = delete;
+
+ private:
+  Value& place_;
+  Value own_;
+};
+
+// The user's filters would disable the pretended case, and `run` refuses to begin without a test.
+struct WithoutFilters {
+  Cleared<std::vector<std::string>> filters{utf::runtime_config::btrt_run_filters};
+};
+
+// Outside of `framework::run`, Boost.Test ignores all assertions. So `begin` runs an empty test
+// case, without any fixture, and jumps out of its body. The tests then remain in progress, and that
+// case remains the current one. An exception would reset both.
+class Pretence final : public utf::test_observer {
+ public:
+  static utf::test_unit_id begin() {
+    utf::test_case* const test =
+        utf::make_test_case([] { std::longjmp(behind_run, 1); }, "function", __FILE__, __LINE__);
+    test->p_default_status.value = utf::test_unit::RS_ENABLED;
+    // It gets a parent like any other case, but a run of that parent must not include it.
+    utf::framework::master_test_suite().add(test);
+    utf::framework::master_test_suite().remove(test->p_id);
+    Pretence pretence(*test);
+    run(*test);
+    return test->p_id;
+  }
+
+  ~Pretence() {  // NOLINT(modernize-use-override): virtual only with some compilers
+    utf::framework::deregister_observer(*this);
+    std::fesetenv(&floating_point_);
+    monitor_.p_catch_system_errors.value = monitor_.p_use_alt_stack.value = true;
+  }
+  Pretence(const Pretence&) = delete;
+  Pretence& operator=(const Pretence&) = delete;
+
+  // Observers are ordered by priority and then by address. So this one, on the stack above `run`,
+  // follows that of `run` itself, which Boost 1.74 only initialises in its `test_start`. The global
+  // configurations have a later priority.
+  void test_start(utf::counter_t, utf::test_unit_id) override {
+    translators_of(monitor_).reset(new Omitter());
+  }
+  void test_unit_start(const utf::test_unit&) override {
+    translators_of(monitor_) = own_translators_;
+    test_.p_fixtures.value.clear();
+  }
+
+ private:
+  // Boost.Test creates each global configuration by asking the translators to call a function.
+  struct Omitter final : boost::detail::translator_holder<Interruption, void (*)(Interruption)> {
+    explicit Omitter(Translators next = {}) : translator_holder(nullptr, next) {}
+    int operator()(const boost::function<int()>&) override { return 0; }
+  };
+
+  explicit Pretence(utf::test_case& test) : test_(test) {
+    std::fegetenv(&floating_point_);
+    utf::framework::register_observer(*this);
+  }
+
+  // It is not inlined, so that `framework::run` has a frame below that of the `Pretence`.
+  [[gnu::noinline]] static void run(const utf::test_case& test) {
+    if (setjmp(behind_run) == 0) utf::framework::run(&test, false);
+  }
+
+  static inline std::jmp_buf behind_run;
+
+  utf::test_case& test_;
+  boost::execution_monitor& monitor_ = utf::unit_test_monitor_t::instance();
+  Translators own_translators_ = translators_of(monitor_);
+  WithoutFilters without_filters_;
+  // The jump skips the code that would remove the monitor's signal handlers and signal stack, and
+  // that would enable the program's floating-point traps again.
+  Cleared<bool> handlers_{utf::runtime_config::btrt_catch_sys_errors};
+  Cleared<bool> handler_of_traps_{utf::runtime_config::btrt_detect_fp_except};
+  Cleared<bool> signal_stack_{utf::runtime_config::btrt_use_alt_stack};
+  std::fenv_t floating_point_{};
+};
+
+// Ends `framework::run` with an exception before its tests are in progress. It is the first
+// observer, so no other gets an event.
 class Interrupter final : public utf::test_observer {
  public:
   Interrupter() { utf::framework::register_observer(*this); }
@@ -149,57 +246,10 @@ class Interrupter final : public utf::test_observer {
   Interrupter& operator=(const Interrupter&) = delete;
 
   int priority() override { return std::numeric_limits<int>::min(); }
-  void test_unit_start(const utf::test_unit&) override { throw Interruption(); }
   // Boost.Test catches the first of these exceptions, and reports it to the second function.
   void test_start(utf::counter_t, utf::test_unit_id) override { throw Interruption(); }
   void exception_caught(const boost::execution_exception&) override { throw Interruption(); }
 };
-
-// Outside of `framework::run`, Boost.Test ignores all assertions. While this exists, `run` creates
-// no fixture, and is interrupted as soon as its tests are in progress, which they then remain.
-class Pretence final : public utf::test_observer {
- public:
-  Pretence() { utf::framework::register_observer(*this); }
-  ~Pretence() {  // NOLINT(modernize-use-override): virtual only with some compilers
-    utf::framework::deregister_observer(*this);
-    translators_ = own_translators_;
-  }
-  Pretence(const Pretence&) = delete;
-  Pretence& operator=(const Pretence&) = delete;
-
-  // Observers are ordered by priority and then by address. So this one, on the stack above `run`,
-  // follows that of `run` itself, which Boost 1.74 only initialises in its `test_start`. The global
-  // configurations have a later priority.
-  void test_start(utf::counter_t, utf::test_unit_id) override {
-    translators_.reset(new Omitter());
-    interrupter_.emplace();
-  }
-
- private:
-  // Boost.Test creates each global configuration by asking the translators to call a function.
-  struct Omitter final : boost::detail::translator_holder<Interruption, void (*)(Interruption)> {
-    explicit Omitter(Translators next = {}) : translator_holder(nullptr, next) {}
-    int operator()(const boost::function<int()>&) override { return 0; }
-  };
-
-  Translators& translators_ = translators_of(utf::unit_test_monitor_t::instance());
-  Translators own_translators_ = translators_;
-  std::optional<Interrupter> interrupter_;
-};
-
-// It is not inlined, so that `run` has a frame below that of the `Pretence`.
-[[gnu::noinline]] inline void run_until_interrupted(const utf::test_case* empty) {
-  using Filters = std::vector<std::string>;
-  // The user's filters would disable the test, and `run` refuses to begin without one.
-  auto& filters = const_cast<Filters&>(
-      utf::runtime_config::get<Filters>(utf::runtime_config::btrt_run_filters));
-  Filters own_filters = std::exchange(filters, {});
-  try {
-    utf::framework::run(empty, false);
-  } catch (const Interruption&) {
-    filters = std::move(own_filters);
-  }
-}
 
 // If the function runs tests itself, Boost.Test would take that for a nested run, which has no
 // global configurations, and neither starts nor finishes the observers and logs. `framework::init`
@@ -208,11 +258,15 @@ class Handover final : public utf::results_reporter::format {
  public:
   static inline bool is_exiting = false;
 
-  explicit Handover(const utf::test_case* empty) : empty_(empty) {}
+  Handover() = default;
   ~Handover() override {  // NOLINT(bugprone-exception-escape): the filters are always strings
     if (is_exiting) return;
+    const WithoutFilters without_filters;
     Interrupter interrupter;
-    run_until_interrupted(empty_);
+    try {
+      utf::framework::run(pretended_case, false);
+    } catch (const Interruption&) {  // NOLINT(bugprone-empty-catch): no test is in progress now
+    }
   }
   Handover(const Handover&) = delete;
   Handover& operator=(const Handover&) = delete;
@@ -222,9 +276,6 @@ class Handover final : public utf::results_reporter::format {
   void test_unit_report_start(const utf::test_unit&, std::ostream&) override {}
   void test_unit_report_finish(const utf::test_unit&, std::ostream&) override {}
   void do_confirmation_report(const utf::test_unit&, std::ostream&) override {}
-
- private:
-  const utf::test_case* empty_;
 };
 
 // Boost.Test creates its log and its state on first use. A function's run is still in progress when
@@ -243,21 +294,14 @@ inline void watch_process(Sink& sink) {
   std::array<char*, 2> arguments{name.data(), nullptr};
   int count = 1;
   utf::runtime_config::init(count, arguments.data());
-  utf::test_case* const empty = utf::make_test_case([] {}, name, __FILE__, __LINE__);
-  empty->p_default_status.value = utf::test_unit::RS_ENABLED;
-  {
-    Pretence pretence;
-    run_until_interrupted(empty);
-  }
+  pretended_case = Pretence::begin();
   [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
-  Observer::is_in_function = true;
-  // The function's own run keeps the levels of its logs, so disable them in another way.
+  // Boost's own logs get their levels back, but stay silent until the function configures them or
+  // runs tests.
   utf::unit_test_log_t& log = utf::unit_test_log_t::instance();
   for (const auto format : {utf::OF_CLF, utf::OF_XML})
     log.set_threshold_level(format, utf::log_all_errors);
-  log.set_format(utf::OF_CUSTOM_LOGGER);
-  log.configure();
-  utf::results_reporter::set_format(std::make_unique<Handover>(empty).release());
+  utf::results_reporter::set_format(std::make_unique<Handover>().release());
   static_cast<void>(std::atexit([] { Handover::is_exiting = true; }));
   // Each assertion copies its file name into one string, which threads must not reallocate.
   constexpr std::size_t path_max = 4096;
@@ -267,10 +311,7 @@ inline void watch_process(Sink& sink) {
 inline constexpr void (*watch_process)(Sink&) = nullptr;
 #endif
 
-inline bool is_active() {
-  return utf::framework::test_in_progress() &&
-         utf::framework::current_test_case_id() != utf::INV_TEST_UNIT_ID;
-}
+inline bool is_active() { return utf::framework::test_in_progress() && is_in_real_test(); }
 
 inline std::shared_ptr<void> divert(Sink& sink) { return std::make_shared<Diversion>(sink); }
 
