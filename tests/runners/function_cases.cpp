@@ -229,6 +229,19 @@ void run_own_test(void (*body)()) {
   if (is_configured() || !log.str().ends_with("</TestLog>")) std::abort();
 }
 
+// An observer that a global object registers does not hear of the case in which a function runs.
+struct CaseCounter final : utf::test_observer {
+  CaseCounter() { utf::framework::register_observer(*this); }
+  void test_unit_start(const utf::test_unit&) override { ++count; }
+  int count = 0;
+} cases;
+
+int keeps_its_format() {
+  std::cout << std::hex;
+  SOFT(cases.count == 0);
+  return (std::cout.flags() & std::ios::hex) != 0 ? 0 : std::raise(SIGABRT);
+}
+
 int reads_its_case() {
   if (!utf::framework::test_in_progress()) std::abort();
   const utf::test_case& test = utf::framework::current_test_case();
@@ -293,7 +306,8 @@ FUNCTIONS_TEST {
   expect_failure(as_client(&lacks_a_call), "c", "never called");
 #endif
 #ifdef WITH_BOOST_TEST
-  for (const auto function : {&reads_its_case, &prints_a_message, &passes_own_test}) {
+  for (const auto function :
+       {&keeps_its_format, &reads_its_case, &prints_a_message, &passes_own_test}) {
     if (const auto wrong = run(as_client(function)).violation) ALWAYS_FAIL(wrong->full_text());
   }
   expect_failure(as_client(&fails_own_test), "c", "an assertion of Boost.Test failed");

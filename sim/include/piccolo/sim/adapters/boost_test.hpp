@@ -18,10 +18,9 @@
 #include <csetjmp>
 #include <cstddef>
 #include <cstdlib>
-#include <ios>
+#include <iostream>
 #include <limits>
 #include <memory>
-#include <optional>
 #include <ostream>
 #include <sstream>
 #include <string>
@@ -89,12 +88,21 @@ class Observer final : public utf::test_observer {
   ~Observer() {  // NOLINT(modernize-use-override): virtual only with some compilers
     utf::framework::deregister_observer(*this);
     utf::framework::register_observer(utf::results_collector_t::instance());
-    for (const auto& [format, level] : levels_) log_.set_threshold_level(format, level);
+    restore_levels();
     if (has_recorder_) log_.add_formatter(nullptr);
     log_.configure();
   }
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
+
+  // Gives the logs of a function back to it. As without the adapter, they stay silent until the
+  // program asks for messages, configures them or runs tests.
+  void share_logs() {
+    restore_levels();
+    if (log_.get_formatter(utf::OF_CLF)->get_log_level() < utf::log_all_errors) log_.configure();
+    // Each assertion resets the format of the recorder's stream, so that must not be `std::cout`.
+    if (has_recorder_) log_.set_stream(utf::OF_CUSTOM_LOGGER, stream_);
+  }
 
   // After the observer of `run` itself, which Boost 1.74 leaves uninitialised until its turn.
   int priority() override { return 1; }
@@ -104,6 +112,10 @@ class Observer final : public utf::test_observer {
   }
 
  private:
+  void restore_levels() {
+    for (const auto& [format, level] : levels_) log_.set_threshold_level(format, level);
+  }
+
   // By a test case that a function runs itself. The collector has not yet counted this failure.
   static bool is_expected() {
     if (pretended_case == utf::INV_TEST_UNIT_ID || !is_in_real_test()) return false;
@@ -116,6 +128,7 @@ class Observer final : public utf::test_observer {
   bool has_recorder_ = log_.get_formatter(utf::OF_CUSTOM_LOGGER) == nullptr;
   std::vector<std::pair<utf::output_format, utf::log_level>> levels_;
   Entry entry_;
+  std::ostream stream_{std::cout.rdbuf()};
 };
 
 class Diversion {
@@ -162,32 +175,73 @@ class Cleared {
   Value own_;
 };
 
-// The user's filters would disable the pretended case, and `run` refuses to begin without a test.
-struct WithoutFilters {
-  Cleared<std::vector<std::string>> filters{utf::runtime_config::btrt_run_filters};
+// Comes before all other observers, and ends `framework::run` with an exception before any of them
+// hears of a test case. By then, the tests are in progress, and so they remain.
+class Interrupter final : public utf::test_observer {
+ public:
+  // `at_start` is called before the tests are in progress. It may throw an `Interruption` too.
+  explicit Interrupter(void (*at_start)()) : at_start_(at_start) {
+    utf::framework::register_observer(*this);
+  }
+  ~Interrupter() {  // NOLINT(modernize-use-override): virtual only with some compilers
+    utf::framework::deregister_observer(*this);
+  }
+  Interrupter(const Interrupter&) = delete;
+  Interrupter& operator=(const Interrupter&) = delete;
+
+  int priority() override { return std::numeric_limits<int>::min(); }
+  void test_start(utf::counter_t, utf::test_unit_id) override { at_start_(); }
+  void test_unit_start(const utf::test_unit&) override { throw Interruption(); }
+  // Boost.Test catches an exception of `test_start`, and reports it here.
+  void exception_caught(const boost::execution_exception&) override { throw Interruption(); }
+
+ private:
+  void (*at_start_)();
 };
 
-// Outside of `framework::run`, Boost.Test ignores all assertions. So `begin` runs an empty test
-// case, without any fixture, and jumps out of its body. The tests then remain in progress, and that
-// case remains the current one. An exception would reset both.
+// If a global object has registered an observer, Boost 1.74 reads a flag in the frame of
+// `framework::run` before it has set it.
+[[gnu::noinline]] inline void clear_stack() {
+  constexpr std::size_t size = 8192;
+  std::array<volatile char, size> bytes;  // NOLINT(cppcoreguidelines-pro-type-member-init)
+  for (volatile char& byte : bytes) byte = 0;
+}
+
+inline std::jmp_buf start_of_run;
+
+// It is not inlined, so that `run` has a frame below that of the `Pretence`.
+[[gnu::noinline]] inline void run_until_interrupted() {
+  // The user's filters would disable the test, and `run` refuses to begin without one.
+  const Cleared<std::vector<std::string>> filters(utf::runtime_config::btrt_run_filters);
+  setjmp(start_of_run);
+  clear_stack();
+  try {
+    utf::framework::run(pretended_case, false);
+  } catch (const Interruption&) {  // NOLINT(bugprone-empty-catch): this is how the run ends
+  }
+}
+
+// Boost.Test and its users expect a current case while tests are in progress. One is current during
+// `test_start`, and stays so after a jump, whereas an exception would reset it. The run then begins
+// again at the same address, and so takes over the observer that the abandoned one has registered.
+inline void restart_once() {
+  if (static bool has_restarted = false; !std::exchange(has_restarted, true))
+    std::longjmp(start_of_run, 1);
+}
+
+// Outside of `framework::run`, Boost.Test ignores all assertions. While this exists, `run` creates
+// no fixture, and leaves its tests in progress.
 class Pretence final : public utf::test_observer {
  public:
-  static utf::test_unit_id begin() {
-    utf::test_case* const test =
-        utf::make_test_case([] { std::longjmp(behind_run, 1); }, "function", __FILE__, __LINE__);
-    test->p_default_status.value = utf::test_unit::RS_ENABLED;
-    // It gets a parent like any other case, but a run of that parent must not include it.
-    utf::framework::master_test_suite().add(test);
-    utf::framework::master_test_suite().remove(test->p_id);
-    Pretence pretence(*test);
-    run(*test);
-    return test->p_id;
+  Pretence() {
+    std::fegetenv(&floating_point_);
+    utf::framework::register_observer(*this);
   }
-
   ~Pretence() {  // NOLINT(modernize-use-override): virtual only with some compilers
     utf::framework::deregister_observer(*this);
-    std::fesetenv(&floating_point_);
+    translators_of(monitor_) = own_translators_;
     monitor_.p_catch_system_errors.value = monitor_.p_use_alt_stack.value = true;
+    std::fesetenv(&floating_point_);
   }
   Pretence(const Pretence&) = delete;
   Pretence& operator=(const Pretence&) = delete;
@@ -198,10 +252,6 @@ class Pretence final : public utf::test_observer {
   void test_start(utf::counter_t, utf::test_unit_id) override {
     translators_of(monitor_).reset(new Omitter());
   }
-  void test_unit_start(const utf::test_unit&) override {
-    translators_of(monitor_) = own_translators_;
-    test_.p_fixtures.value.clear();
-  }
 
  private:
   // Boost.Test creates each global configuration by asking the translators to call a function.
@@ -210,46 +260,27 @@ class Pretence final : public utf::test_observer {
     int operator()(const boost::function<int()>&) override { return 0; }
   };
 
-  explicit Pretence(utf::test_case& test) : test_(test) {
-    std::fegetenv(&floating_point_);
-    utf::framework::register_observer(*this);
-  }
-
-  // It is not inlined, so that `framework::run` has a frame below that of the `Pretence`.
-  [[gnu::noinline]] static void run(const utf::test_case& test) {
-    if (setjmp(behind_run) == 0) utf::framework::run(&test, false);
-  }
-
-  static inline std::jmp_buf behind_run;
-
-  utf::test_case& test_;
   boost::execution_monitor& monitor_ = utf::unit_test_monitor_t::instance();
   Translators own_translators_ = translators_of(monitor_);
-  WithoutFilters without_filters_;
+  Interrupter interrupter_{&restart_once};
   // The jump skips the code that would remove the monitor's signal handlers and signal stack, and
   // that would enable the program's floating-point traps again.
   Cleared<bool> handlers_{utf::runtime_config::btrt_catch_sys_errors};
   Cleared<bool> handler_of_traps_{utf::runtime_config::btrt_detect_fp_except};
   Cleared<bool> signal_stack_{utf::runtime_config::btrt_use_alt_stack};
   std::fenv_t floating_point_{};
+  // The run would call `srand`.
+  Cleared<unsigned> shuffling_{utf::runtime_config::btrt_random_seed};
 };
 
-// Ends `framework::run` with an exception before its tests are in progress. It is the first
-// observer, so no other gets an event.
-class Interrupter final : public utf::test_observer {
- public:
-  Interrupter() { utf::framework::register_observer(*this); }
-  ~Interrupter() {  // NOLINT(modernize-use-override): virtual only with some compilers
-    utf::framework::deregister_observer(*this);
-  }
-  Interrupter(const Interrupter&) = delete;
-  Interrupter& operator=(const Interrupter&) = delete;
-
-  int priority() override { return std::numeric_limits<int>::min(); }
-  // Boost.Test catches the first of these exceptions, and reports it to the second function.
-  void test_start(utf::counter_t, utf::test_unit_id) override { throw Interruption(); }
-  void exception_caught(const boost::execution_exception&) override { throw Interruption(); }
-};
+// It has a parent like any other case, but a run of that parent does not include it.
+inline utf::test_unit_id make_empty_case() {
+  utf::test_case* const empty = utf::make_test_case([] {}, "function", __FILE__, __LINE__);
+  empty->p_default_status.value = utf::test_unit::RS_ENABLED;
+  utf::framework::master_test_suite().add(empty);
+  utf::framework::master_test_suite().remove(empty->p_id);
+  return empty->p_id;
+}
 
 // If the function runs tests itself, Boost.Test would take that for a nested run, which has no
 // global configurations, and neither starts nor finishes the observers and logs. `framework::init`
@@ -261,12 +292,8 @@ class Handover final : public utf::results_reporter::format {
   Handover() = default;
   ~Handover() override {  // NOLINT(bugprone-exception-escape): the filters are always strings
     if (is_exiting) return;
-    const WithoutFilters without_filters;
-    Interrupter interrupter;
-    try {
-      utf::framework::run(pretended_case, false);
-    } catch (const Interruption&) {  // NOLINT(bugprone-empty-catch): no test is in progress now
-    }
+    Interrupter interrupter([] { throw Interruption(); });
+    run_until_interrupted();
   }
   Handover(const Handover&) = delete;
   Handover& operator=(const Handover&) = delete;
@@ -294,18 +321,20 @@ inline void watch_process(Sink& sink) {
   std::array<char*, 2> arguments{name.data(), nullptr};
   int count = 1;
   utf::runtime_config::init(count, arguments.data());
-  pretended_case = Pretence::begin();
-  [[maybe_unused]] static const auto* const diversion = new Diversion(sink);
-  // Boost's own logs get their levels back, but stay silent until the function configures them or
-  // runs tests.
-  utf::unit_test_log_t& log = utf::unit_test_log_t::instance();
-  for (const auto format : {utf::OF_CLF, utf::OF_XML})
-    log.set_threshold_level(format, utf::log_all_errors);
+  pretended_case = make_empty_case();
+  {
+    Pretence pretence;
+    run_until_interrupted();
+  }
+  Observer::sink = &sink;
+  static auto* const observer = new Observer();
+  observer->share_logs();
   utf::results_reporter::set_format(std::make_unique<Handover>().release());
   static_cast<void>(std::atexit([] { Handover::is_exiting = true; }));
   // Each assertion copies its file name into one string, which threads must not reallocate.
   constexpr std::size_t path_max = 4096;
-  log << utf::log::begin(std::string(path_max, ' '), 0) << utf::log::end();
+  utf::unit_test_log_t::instance()
+      << utf::log::begin(std::string(path_max, ' '), 0) << utf::log::end();
 }
 #else
 inline constexpr void (*watch_process)(Sink&) = nullptr;
