@@ -21,6 +21,7 @@
 #include <iostream>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <ostream>
 #include <sstream>
 #include <string>
@@ -179,8 +180,10 @@ class Cleared {
 // hears of a test case. By then, the tests are in progress, and so they remain.
 class Interrupter final : public utf::test_observer {
  public:
+  using Action = void (*)(utf::test_observer& self);
+
   // `at_start` is called before the tests are in progress. It may throw an `Interruption` too.
-  explicit Interrupter(void (*at_start)()) : at_start_(at_start) {
+  explicit Interrupter(Action at_start) : at_start_(at_start) {
     utf::framework::register_observer(*this);
   }
   ~Interrupter() {  // NOLINT(modernize-use-override): virtual only with some compilers
@@ -190,13 +193,13 @@ class Interrupter final : public utf::test_observer {
   Interrupter& operator=(const Interrupter&) = delete;
 
   int priority() override { return std::numeric_limits<int>::min(); }
-  void test_start(utf::counter_t, utf::test_unit_id) override { at_start_(); }
+  void test_start(utf::counter_t, utf::test_unit_id) override { at_start_(*this); }
   void test_unit_start(const utf::test_unit&) override { throw Interruption(); }
   // Boost.Test catches an exception of `test_start`, and reports it here.
   void exception_caught(const boost::execution_exception&) override { throw Interruption(); }
 
  private:
-  void (*at_start_)();
+  Action at_start_;
 };
 
 // If a global object has registered an observer, Boost 1.74 reads a flag in the frame of
@@ -224,9 +227,9 @@ inline std::jmp_buf start_of_run;
 // Boost.Test and its users expect a current case while tests are in progress. One is current during
 // `test_start`, and stays so after a jump, whereas an exception would reset it. The run then begins
 // again at the same address, and so takes over the observer that the abandoned one has registered.
-inline void restart_once() {
-  if (static bool has_restarted = false; !std::exchange(has_restarted, true))
-    std::longjmp(start_of_run, 1);
+inline void restart_without(utf::test_observer& observer) {
+  utf::framework::deregister_observer(observer);
+  std::longjmp(start_of_run, 1);
 }
 
 // Outside of `framework::run`, Boost.Test ignores all assertions. While this exists, `run` creates
@@ -251,6 +254,7 @@ class Pretence final : public utf::test_observer {
   // configurations have a later priority.
   void test_start(utf::counter_t, utf::test_unit_id) override {
     translators_of(monitor_).reset(new Omitter());
+    interrupter_.emplace([](utf::test_observer&) {});
   }
 
  private:
@@ -262,7 +266,8 @@ class Pretence final : public utf::test_observer {
 
   boost::execution_monitor& monitor_ = utf::unit_test_monitor_t::instance();
   Translators own_translators_ = translators_of(monitor_);
-  Interrupter interrupter_{&restart_once};
+  Interrupter restarter_{&restart_without};
+  std::optional<Interrupter> interrupter_;
   // The jump skips the code that would remove the monitor's signal handlers and signal stack, and
   // that would enable the program's floating-point traps again.
   Cleared<bool> handlers_{utf::runtime_config::btrt_catch_sys_errors};
@@ -292,7 +297,7 @@ class Handover final : public utf::results_reporter::format {
   Handover() = default;
   ~Handover() override {  // NOLINT(bugprone-exception-escape): the filters are always strings
     if (is_exiting) return;
-    Interrupter interrupter([] { throw Interruption(); });
+    Interrupter interrupter([](utf::test_observer&) { throw Interruption(); });
     run_until_interrupted();
   }
   Handover(const Handover&) = delete;
