@@ -33,22 +33,40 @@ class SweepTest(RunTest):
 
 
 class Hits(SweepTest):
+    def claimed_and_lost(self, seed):
+        [sweep] = self.result(0, ["replay", seed])["sweeps"]
+        claimed = {(part["name"], number, step) for part in sweep["parts"] if part["is_case"]
+                   for number, digit in enumerate(part["hits"], 1)
+                   for bit, step in ((1, "reply"), (2, "call")) if int(digit) & bit}
+        lost, step = set(), None
+        for fault, case, number in LOSS.findall(self.expect(0, ["replay", seed, "--verbose"])):
+            step = fault or step
+            if case:
+                lost.add((case, int(number), step))
+        return claimed, lost
+
     def test_a_seed_reports_exactly_what_the_suite_has_lost(self):
         for traits in ("", "fixture", "fixture retries", "fixture gives-up", "fixture shuffled fixed-keys", "slow polls"):
             self.describe(traits, MIXED * 2 + ["plain"])
             for seed in ("1", "5"):
                 with self.subTest(traits=traits, seed=seed):
-                    [sweep] = self.result(0, ["replay", seed])["sweeps"]
-                    claimed = {(part["name"], number, step) for part in sweep["parts"] if part["is_case"]
-                               for number, digit in enumerate(part["hits"], 1)
-                               for bit, step in ((1, "reply"), (2, "call")) if int(digit) & bit}
-                    lost, step = set(), None
-                    for fault, case, number in LOSS.findall(self.expect(0, ["replay", seed, "--verbose"])):
-                        step = fault or step
-                        if case:
-                            lost.add((case, int(number), step))
+                    claimed, lost = self.claimed_and_lost(seed)
                     self.assertEqual(claimed, lost)
                     self.assertGreaterEqual(len(lost), 11 if seed == "1" else 0)
+
+    def test_each_request_of_a_pipeline_is_hit_although_a_retry_repeats_them_all(self):
+        self.describe("arrays retries fixed-keys", ["pipelined"] * 4)
+        self.assertEqual(self.finish()["requests"], 4 * (3 * 3 + 1))
+        # The suite only knows which transaction has failed, and each has three requests.
+        claimed, lost = self.claimed_and_lost("1")
+        self.assertLessEqual({(case, (number + 2) // 3, step) for case, number, step in claimed}, lost)
+        self.assertGreaterEqual(len(claimed), 4)
+
+    def test_an_extra_request_does_not_count_for_a_later_one(self):
+        self.describe("retries fixed-keys", ["drifting"])
+        claimed, lost = self.claimed_and_lost("1")
+        self.assertLessEqual(claimed, lost)
+        self.assertGreaterEqual(len(claimed), 4)
 
     def test_new_requests_and_replies_come_first_and_handshakes_and_edges_last(self):
         self.describe("fixture handshake", ["plain"] * 6 + ["varied"], top="passes = 3")

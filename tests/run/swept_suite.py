@@ -26,10 +26,15 @@ class Client:
             words = ["SET", "\1" + "\2".join(words), "1"]
         if "signed" in TRAITS:
             words = [*words[:-1], str(time.time_ns())]  # no request comes twice
-        self.link.sendall(" ".join(words).encode() + b"\r\n")
-        reply = self.link.recv(99)
-        if not reply:
-            raise ConnectionError("closed")
+        commands, lines = ([["MULTI"], words[1:], ["EXEC"]], 4) if words[0] == "transaction" else ([words], 1)
+        for command in commands:
+            array = f"*{len(command)}" + "".join(f"\r\n${len(word)}\r\n{word}" for word in command)
+            self.link.sendall((array if "arrays" in TRAITS else " ".join(command)).encode() + b"\r\n")
+        reply = b""
+        while reply.count(b"\n") < lines:
+            reply += (more := self.link.recv(99))
+            if not more:
+                raise ConnectionError("closed")
         return reply.strip().decode()
 
     def try_once(self, words):
@@ -84,6 +89,27 @@ def rounds(client, key):
     for _ in range(3 + int(key[-1]) % 2):
         client.ask("SET", key, "1")
         client.ask("STRLEN", key)
+
+
+def pipelined(client, key):
+    """It writes the three commands of a transaction before it reads, and a retry repeats all of them."""
+    for number in "123":
+        client.ask("transaction", "SET", "shared", number)
+    client.ask("STRLEN", key)
+
+
+def drifting(client, key):
+    """From the third pass on, it has an extra request that resembles a later one."""
+    with open("passes", "ab") as passes:
+        passes.write(b".")
+    for command in ("STRLEN", "LLEN", "HLEN", "SCARD"):
+        client.ask(command, key)
+        if command == "STRLEN" and os.path.getsize("passes") > 2:
+            own, client.case = (client.case, client.number), ""
+            client.ask("SET", f"cache1:{os.urandom(6).hex()}1", "1")
+            client.case, client.number = own
+    client.ask("SET", f"order1:{os.urandom(6).hex()}1", "1")
+    client.ask("EXISTS", key)
 
 
 def offline(_client, _key):

@@ -153,7 +153,8 @@ void PassFollower::keep_agreed_hits(Path& path, const Path& other) {
 
 PassFollower::Index PassFollower::follow(const RequestMarks& marks) {
   constexpr std::size_t paths_max = 32;
-  latest_text_ = marks.text;
+  latest_ = marks;
+  ++requests_;
   std::vector<Path> all;
   for (const Path& each : paths_) {
     extend(each, marks, all);
@@ -172,16 +173,45 @@ PassFollower::Index PassFollower::follow(const RequestMarks& marks) {
   return paths_.front().latest;
 }
 
-void PassFollower::add_fault() {
-  hit_text_ = latest_text_;
+PassFollower::Index PassFollower::follow_rest_of_pipeline(const RequestMarks& marks) {
   for (Path& each : paths_) {
-    std::vector<Index> hits = *each.hits;
-    hits.push_back(each.latest);
-    each.hits = std::make_shared<std::vector<Index>>(std::move(hits));
+    each.is_at_fault = false;
+    each.disturbed_until = 0;
+  }
+  const Index found = follow(marks);
+  disturb_paths();
+  return found;
+}
+
+void PassFollower::disturb_paths() {
+  for (Path& each : paths_) {
     each.is_at_fault = true;
     if (each.next > 0)
       each.disturbed_until = sweep_->parts[sweep_->requests[each.next - 1].part].end;
   }
+}
+
+// Until its first fault, a pass does what the measured one did. If one explanation has found all of
+// those requests, it is better evidence than whatever the client does after the fault. If it has
+// skipped any, this could be an extra request that resembles a later one, so its text must be
+// equal.
+bool PassFollower::is_certain() const {
+  const Path& best = paths_.front();
+  return best.hits->empty() && best.latest && best.matched == requests_ &&
+         cost_of_difference(latest_, *best.latest) < alignment_costs.other_text &&
+         (best.next == requests_ || sweep_->requests[*best.latest].marks.text != 0) &&
+         (paths_.size() == 1 || paths_[1].cost > best.cost);
+}
+
+void PassFollower::add_fault() {
+  if (is_certain()) paths_.resize(1);
+  hit_text_ = latest_.text;
+  for (Path& each : paths_) {
+    std::vector<Index> hits = *each.hits;
+    hits.push_back(each.latest);
+    each.hits = std::make_shared<std::vector<Index>>(std::move(hits));
+  }
+  disturb_paths();
 }
 
 // A pass may end anywhere after a fault, because its runner may give up.

@@ -32,6 +32,9 @@ class PassFollower {
 
   // Returns the best guess so far; nothing for a request that the measured pass lacks.
   Index follow(const RequestMarks& marks);
+  // The same for a request that follows the latest fault on its connection, before the caller has
+  // read anything. The caller cannot have noticed that fault yet.
+  Index follow_rest_of_pipeline(const RequestMarks& marks);
   // A fault hits the latest request.
   void add_fault();
   Outcome outcome() const;
@@ -56,13 +59,16 @@ class PassFollower {
   std::vector<std::uint32_t> candidates(const Path& path, const RequestMarks& marks) const;
   void extend(const Path& path, const RequestMarks& marks, std::vector<Path>& to) const;
   void extend_backwards(const Path& path, const RequestMarks& marks, std::vector<Path>& to) const;
+  bool is_certain() const;
+  void disturb_paths();
   static void keep_agreed_hits(Path& path, const Path& other);
 
   const SuiteSweep* sweep_;
   std::map<std::uint64_t, std::vector<std::uint32_t>> places_;  // of each kind, shape and text
   std::vector<Path> paths_{Path()};                             // the cheapest first
-  std::uint64_t latest_text_ = 0;
+  RequestMarks latest_;
   std::uint64_t hit_text_ = 0;
+  std::uint32_t requests_ = 0;
 };
 
 }  // namespace piccolo::programs

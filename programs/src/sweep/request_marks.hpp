@@ -32,6 +32,7 @@ struct SuiteRequest {
   std::uint64_t call = 0;  // as in `SuiteSweep::Request`
   std::uint64_t reply = 0;
   std::optional<TimePoint> replied_at = {};  // when the server wrote its reply
+  bool is_pipelined = false;  // the caller has not read since the previous one on its connection
 };
 
 // Replaces each word that has a digit, except the SHA-1 digest of a script.

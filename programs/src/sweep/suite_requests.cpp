@@ -53,21 +53,29 @@ void SuiteRequests::caller_wrote(Stream& stream, const StreamEnd& end, std::size
   const auto named = std::ranges::find(messages, true, &sim::traffic::Message::needs_reply);
   const bool is_pipelined =
       !stream.is_in_message && named != messages.end() && named->exchange != stream.exchange;
-  const bool is_new = !std::exchange(stream.is_waiting, true) || is_pipelined;
+  const bool was_waiting = std::exchange(stream.is_waiting, true);
   stream.is_in_message = messages.empty() || messages.back().end < offset;
   if (!messages.empty()) stream.exchange = messages.back().exchange;
-  if (!is_new) return;
+  if (was_waiting && !is_pipelined) return;
   std::string text;
   for (const sim::traffic::Message& each : messages)
     text += text.empty() ? each.text : " " + each.text;
   const auto [caller, server] = stream.hosts;
   stream.unanswered.push_back({++requests_, offset});
-  listener_.sends(
-      stream.suite,
-      {requests_, end.process, stream.hosts, end.connection, stream.requests++,
-       simulation_.world().now(), marks_of_request(stream.hosts, text, bytes), !text.empty(),
-       simulation_.facts().steps_on_link(Role::client, caller, server) + 1},
-      {end, stream.offsets});
+  listener_.sends(stream.suite,
+                  {requests_,
+                   end.process,
+                   stream.hosts,
+                   end.connection,
+                   stream.requests++,
+                   simulation_.world().now(),
+                   marks_of_request(stream.hosts, text, bytes),
+                   !text.empty(),
+                   simulation_.facts().steps_on_link(Role::client, caller, server) + 1,
+                   0,
+                   {},
+                   was_waiting},
+                  {end, stream.offsets});
 }
 
 void SuiteRequests::server_wrote(Stream& stream, const StreamEnd& end) {

@@ -108,6 +108,14 @@ std::optional<Sweeper::Target> Sweeper::take_target(Suite& suite, const RequestM
   return target;
 }
 
+PassFollower::Index Sweeper::follow(Pass& pass, const SuiteRequest& request) {
+  if (pass.pipeline == request.connection) {
+    if (request.is_pipelined) return pass.follower.follow_rest_of_pipeline(request.marks);
+    pass.pipeline.reset();
+  }
+  return pass.follower.follow(request.marks);
+}
+
 bool Sweeper::loses_retry(Suite& suite, const SuiteRequest& request,
                           const SuiteRequests::Write& write) {
   Pass& pass = suite.pass.value();
@@ -132,7 +140,7 @@ void Sweeper::sends(ProcessId process, SuiteRequest request, const SuiteRequests
   const PassReader::Place place = pass.reader.read(request);
   if (place == PassReader::Place::ignored) return;
   const bool is_ordered = place == PassReader::Place::ordered;
-  const PassFollower::Index found = is_ordered ? pass.follower.follow(request.marks) : std::nullopt;
+  const PassFollower::Index found = is_ordered ? follow(pass, request) : std::nullopt;
   if (found) {
     const std::uint32_t part = suite->sweep->requests[*found].part;
     pass.starts.erase(pass.starts.upper_bound(part), pass.starts.end());  // these were wrong
@@ -142,7 +150,10 @@ void Sweeper::sends(ProcessId process, SuiteRequest request, const SuiteRequests
   if (world_.now() < pass.silent_until) return;
   const std::optional<Target> target = take_target(*suite, request.marks, found, is_ordered);
   if (!target) return;
-  if (is_ordered) pass.follower.add_fault();
+  if (is_ordered) {
+    pass.follower.add_fault();
+    pass.pipeline = request.connection;
+  }
   Hit& hit = pass.hits.emplace_back(Hit{*target, request});
   if (target->fault == SweepFault::lost_retries) pass.retried = pass.hits.size() - 1;
   if (target->fault != SweepFault::lost_reply)

@@ -37,7 +37,8 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
     PassReader reader;
     PassFollower follower;
     std::vector<Hit> hits = {};
-    std::optional<std::size_t> retried = {};  // the hit whose retries are lost, too
+    std::optional<std::size_t> retried = {};    // the hit whose retries are lost, too
+    std::optional<ConnectionId> pipeline = {};  // of the last hit, until its caller has read
     TimePoint silent_until = {};
     std::map<std::uint32_t, TimePoint> starts = {};  // of the parts that it has reached
   };
@@ -62,6 +63,7 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
   Suite* running(ProcessId process);
   std::vector<SuitePasses::PlacedCase> spans_of_cases(ProcessId process);
   void take_turn(Suite& suite);
+  static PassFollower::Index follow(Pass& pass, const SuiteRequest& request);
   bool loses_retry(Suite& suite, const SuiteRequest& request, const SuiteRequests::Write& write);
   static std::optional<Target> take_target(Suite& suite, const RequestMarks& marks,
                                            PassFollower::Index found, bool is_ordered);
