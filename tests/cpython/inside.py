@@ -1,6 +1,8 @@
 """inside.py MODULE [--from INDEX | TEST...]: runs tests of CPython, and prints a line for each. For `run`."""
 
+import errno
 import os
+import socket
 import sys
 import time
 import unittest
@@ -40,8 +42,22 @@ class Result(unittest.TestResult):
             report("failed", test.id().replace(" ", ""), ascii(self.errors[-1][1][-700:]))
 
 
+def hide_missing_udplite() -> None:
+    """Makes CPython skip its tests of UDP-Lite if the kernel lacks it, as the simulated one and some real ones do.
+
+    For other optional protocols, CPython tries to open a socket. For this one, it only looks for the constant.
+    """
+    try:
+        socket.socket(socket.AF_INET, socket.SOCK_DGRAM, socket.IPPROTO_UDPLITE).close()
+    except OSError as error:
+        if error.errno != errno.EPROTONOSUPPORT:
+            raise
+        del socket.IPPROTO_UDPLITE
+
+
 def main():
     module, *words = sys.argv[1:]
+    hide_missing_udplite()
     support.use_resources = []  # no other machines, nothing huge
     support.verbose = 0
     tests = list(flatten(unittest.defaultTestLoader.loadTestsFromName(f"test.{module}")))
