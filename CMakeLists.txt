@@ -1,5 +1,9 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(piccolo VERSION 0.7.0 LANGUAGES CXX)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Piccolo needs g++ 16 or later, but ${CMAKE_CXX_COMPILER} is g++ ${CMAKE_CXX_COMPILER_VERSION}. "
+    "Choose another compiler with -DCMAKE_CXX_COMPILER=PATH, in a new build directory.")
+endif()
 
 # The defaults are for users. CMakePresets.json has the settings for work on Piccolo.
 option(PICCOLO_WERROR "Warnings are errors" OFF)
@@ -17,6 +21,7 @@ option(PICCOLO_UBSAN_EVERYWHERE "With OFF, the sanitizer `undefined` only instru
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # Piccolo has none, and the scan would rule out unity builds
 
 if(NOT CMAKE_RUNTIME_OUTPUT_DIRECTORY)
   set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -51,12 +56,10 @@ target_compile_options(piccolo_options INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast
   -Woverloaded-virtual -Wdouble-promotion -Wformat=2 -Wimplicit-fallthrough -Wunused-result
   $<$<BOOL:${PICCOLO_WERROR}>:-Werror>
-  # g++ 12 sees null pointers that cannot be once it inlines, so this one is left to clang.
+  # g++ sees null pointers that cannot be once it inlines, so this one is left to clang.
   $<$<CXX_COMPILER_ID:Clang>:-Wnull-dereference>
-  # g++ 13 takes any reference from a function with a temporary argument for a dangling one.
-  $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-dangling-reference>
-  # GCC PR 105329: "literal" + std::string, optimised, is taken for an overlapping copy.
-  $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-restrict>)
+  # g++ takes a reference from a function with a temporary argument for a dangling one.
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-reference>)
 # With this much heap, in kB, g++ rarely collects garbage, and compiles faster.
 target_compile_options(piccolo_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 if(PICCOLO_SANITIZE OR NOT PROJECT_IS_TOP_LEVEL)

@@ -41,7 +41,7 @@ function(piccolo_optimise_less target)
     set(options ${arg_RELEASE} -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
       -Wno-format-truncation -Wno-free-nonheap-object -Wno-mismatched-new-delete)
     # -O3 implies these options, and g++ ignores a precompiled header that differs in them.
-    if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+    if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
       list(APPEND options -munroll-only-small-loops -mvzeroupper)
     endif()
     set(skips_headers OFF)

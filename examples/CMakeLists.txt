@@ -21,7 +21,7 @@ if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
 endif()
 
 # The worlds spend their time in the simulator. The programs under test keep their options, on which their repro files depend.
-# `leases` keeps them too, because g++ 12 only crashes on some coroutines if it optimises them.
+# `leases` keeps them too, so that the replication library's coroutines are tested with full optimisation.
 foreach(target IN ITEMS bank bank_pay bank_world counter gateway gateway_web gateway_world hello journal journal_world leases_follow leases_subscriber leases_world tickets piccolo_zoo zoo asio raft
     registry_world)
   if(TARGET ${target} AND NOT PICCOLO_SANITIZE)

@@ -28,7 +28,7 @@ function(piccolo_test_settings name)
   target_include_directories(${name}_options INTERFACE . $<TARGET_PROPERTY:piccolo_net_sim,INTERFACE_INCLUDE_DIRECTORIES>)
   target_link_libraries(${name}_options INTERFACE piccolo_options fmt::fmt Catch2::Catch2 rapidcheck)
   target_compile_options(${name}_options INTERFACE ${ARGN})
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     target_compile_options(${name}_options INTERFACE "SHELL:-Xclang -Wno-c2y-extensions")  # __COUNTER__; after -Wpedantic
   endif()
   # An exception in an assertion ends its case, instead of only that assertion.
@@ -42,9 +42,7 @@ piccolo_test_settings(plain_tests -O0)
 if(PICCOLO_SANITIZE MATCHES undefined)  # these checks at each use of a pointer are slow to compile; the libraries have them
   target_compile_options(plain_tests_options INTERFACE -fno-sanitize=null,alignment)
 endif()
-# GCC PR 105651 and similar: false warnings about optimised copies of std::string.
-piccolo_test_settings(optimised_tests -O1 -Wno-maybe-uninitialized
-  "$<$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
+piccolo_test_settings(optimised_tests -O1 -Wno-maybe-uninitialized)
 
 # With the newest Catch2, or with libc++, campaigns in a test need the adapter.
 file(CONFIGURE OUTPUT adapter.cpp CONTENT "#include \"catch.hpp\"\n#include <piccolo/sim/adapters/catch2.hpp>\n")

@@ -1,5 +1,5 @@
 if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
-  cmake_minimum_required(VERSION 3.25)
+  cmake_minimum_required(VERSION 4.4)
   project(registry LANGUAGES CXX)
   find_package(piccolo REQUIRED)
   find_package(GTest REQUIRED)

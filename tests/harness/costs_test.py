@@ -15,7 +15,7 @@ subprocess.run([sys.executable, "-c", "import time\\nwhile time.process_time() <
 print(sys.argv[1:])
 sys.exit(3)
 """
-PROJECT = f"""cmake_minimum_required(VERSION 3.25)
+PROJECT = f"""cmake_minimum_required(VERSION 4.4)
 project(timed NONE)
 enable_testing()
 set_property(DIRECTORY PROPERTY TEST_INCLUDE_FILES "{TESTS}/timed_tests.cmake")

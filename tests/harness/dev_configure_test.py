@@ -14,7 +14,7 @@ class Configure(unittest.TestCase):
     def test_the_tests_stay_enabled(self):
         project = Path(self.enterContext(tempfile.TemporaryDirectory()))
         shutil.copy(CHECKOUT / "CMakePresets.json", project)
-        (project / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 3.25)\nproject(empty CXX)\n")
+        (project / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 4.4)\nproject(empty CXX)\n")
         function = re.search(r"(?ms)^configure\(\) \{.*?^\}", (CHECKOUT / "dev").read_text(encoding="utf-8"))[0]
         for compiler in (project / "first", project / "second"):
             compiler.write_text('#!/bin/sh\nexec g++ "$@"\n')

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 MODULE = Path(__file__).resolve().parents[2] / "cmake/edited_sources.cmake"
-PROJECT = f"""cmake_minimum_required(VERSION 3.25)
+PROJECT = f"""cmake_minimum_required(VERSION 4.4)
 project(sample CXX)
 set(PICCOLO_UNITY ON)
 set(PICCOLO_SEPARATE_EDITS ON)

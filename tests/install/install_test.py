@@ -127,7 +127,7 @@ class Installed(UserProject):
                                   "_ZN5boost9unit_test9framework16test_in_progressEv"})
 
     def test_a_project_without_a_compiler_finds_the_programs(self):
-        head = "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\nfind_package(piccolo REQUIRED COMPONENTS "
+        head = "cmake_minimum_required(VERSION 4.4)\nproject(user NONE)\nfind_package(piccolo REQUIRED COMPONENTS "
         self.configure(f"{head}piccolo)\nadd_test(NAME t COMMAND $<TARGET_FILE:piccolo::piccolo>)\n", self.path)
         self.assertIn("add CXX to project()", self.configure(f"{head}sim)\n", self.path, code=1))
 

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
 
-COMPILER = "clang++-19"
-SCANNER = "clang-scan-deps-19"
+COMPILER = "clang++-22"
+SCANNER = "clang-scan-deps-22"
 
 
 @dataclass(frozen=True)

@@ -22,7 +22,7 @@ class EachSource(unittest.TestCase):
         for number, text in enumerate(["#include <string>\n" + USE] * 3 + [last_source]):
             file = root / f"core/{number}.cpp"
             file.write_text(text)
-            command = f"{shutil.which('clang++-19')} -O{number % 2} -o core/{number}.o -c {file}"
+            command = f"{shutil.which('clang++-22')} -O{number % 2} -o core/{number}.o -c {file}"
             entries.append({"directory": f"{root}/build", "file": str(file), "command": command})
         (root / "build/compile_commands.json").write_text(json.dumps(entries))
         command = [sys.executable, Path(__file__).resolve().with_name("each_source.py"), "build", "core"]

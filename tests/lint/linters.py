@@ -154,7 +154,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--root", type=Path, default=Path(__file__).resolve().parents[2])
     parser.add_argument("--since", metavar="COMMIT", help="give clang-tidy and mypy only what differs from this release")
-    parser.add_argument("build", type=Path, help="a tree in the checkout, configured for clang++-19 without precompiled headers")
+    parser.add_argument("build", type=Path, help="a tree in the checkout, configured for clang++-22 without precompiled headers")
     parser.add_argument("files", nargs="*", type=Path, help="default: all files of the project")
     arguments = parser.parse_args()
     root = arguments.root.resolve()

@@ -39,7 +39,7 @@ class Linters(unittest.TestCase):
             unity = f"build/Unity/unity_{number}_cxx.cxx"
             lines = [f'// NOLINTNEXTLINE(bugprone-suspicious-include)\n#include "{self.root}/{name}"\n' for name in sources]
             self.write({unity: "".join(lines)})
-            command = f"{shutil.which('clang++-19')} -DVALUE=1 -o {number}.o -c '{self.root}/{unity}'"
+            command = f"{shutil.which('clang++-22')} -DVALUE=1 -o {number}.o -c '{self.root}/{unity}'"
             entries.append({"directory": f"{self.root}/build", "file": f"{self.root}/{unity}", "command": command})
         self.write({"build/compile_commands.json": json.dumps(entries)})
 

@@ -16,7 +16,6 @@ WorldOptions probing() {
 
 // The calls of a process, whose answers are recorded as "10010".
 struct Asking {
-  Asking() = default;  // declared, because g++ 12 miscompiles aggregates in awaits
   std::vector<std::string> sites{"site"};
   int times = 40;
   std::uint32_t ppm = Probes::fires_ppm;

@@ -5,7 +5,7 @@ piccolo_test(replication_tests
   LIBRARIES piccolo::replication_world piccolo::consensus COST 30)
 target_include_directories(replication_tests PRIVATE ${PROJECT_SOURCE_DIR}/service/replication/src)
 
-# Optimised as users would, because g++ 12 has miscompiled coroutines only then.
+# Optimised as users would, because some bugs of a compiler's coroutines only show then.
 add_executable(tally_node tally_node.cpp)
 target_link_libraries(tally_node PRIVATE piccolo_options fast_linker piccolo::replication piccolo::net_real)
 piccolo_optimise_less(tally_node RELEASE -O2)

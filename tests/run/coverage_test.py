@@ -11,7 +11,7 @@ from support import main
 from workspace import CALM, RunTest, needs_plain_build
 
 SOURCE = Path(__file__).resolve().with_name("covered.c")
-GCOV = {"gcc": ["gcov"], "clang-19": ["llvm-cov-19", "gcov"]}
+GCOV = {"gcc": ["gcov"], "clang-22": ["llvm-cov-22", "gcov"]}
 WARNING = "warning: code coverage is incomplete: "
 
 
@@ -51,8 +51,8 @@ class Coverage(RunTest):
     def test_each_execution_counts_once_however_a_process_ends(self):
         steps = {"./p exit": 3, "./p exit; ./p exit; ./p exit": 9, "./p kill": 3, "./p _exit": 3, "./p wait & :": 3,
                  "./p fork": 8, "./p daemon": 8, "./p exec": 6, "./p exit; ./p failed-exec": 11, "./p spin": 5}
-        for build in (["gcc", "-O0"], ["gcc", "-O2", "-s", "-no-pie", "-fprofile-update=atomic"], ["clang-19", "-O0"],
-                      ["clang-19", "-O2", "-s"]):
+        for build in (["gcc", "-O0"], ["gcc", "-O2", "-s", "-no-pie", "-fprofile-update=atomic"], ["clang-22", "-O0"],
+                      ["clang-22", "-O2", "-s"]):
             self.build(*build)
             for script, expected in steps.items():
                 with self.subTest(build=build, script=script):
@@ -117,7 +117,7 @@ class Coverage(RunTest):
         self.assertIn("was written during the simulation", self.replay("cp p q; ./q exit"))
         self.build("gcc", "-fprofile-generate")
         self.assertIn("has counters of an unknown kind", self.replay("./p kill"))
-        run("clang-19", "-fprofile-instr-generate", SOURCE, "-o", "p")
+        run("clang-22", "-fprofile-instr-generate", SOURCE, "-o", "p")
         self.assertIn("was built with -fprofile-instr-generate", self.replay("./p kill"))
 
     def test_a_damaged_file_of_counts_never_fails_a_run(self):
@@ -146,7 +146,7 @@ class Coverage(RunTest):
 
     @needs_plain_build
     def test_all_workers_of_a_world_count_its_functions_and_coroutines(self):
-        self.compiler = "gcc" if os.environ["WORLD_COMPILER"] == "GNU" else "clang-19"
+        self.compiler = "gcc" if os.environ["WORLD_COMPILER"] == "GNU" else "clang-22"
         built = Path(os.environ["WORLD_OBJECT"])
         shutil.copy(built.with_suffix(".gcno"), ".")
         run(Path(os.environ["PROGRAMS"], "coverage_world"), "sim", "--seeds", "1..6", "--jobs", "2", "--shard", "none",

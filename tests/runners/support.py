@@ -40,7 +40,7 @@ class Case(unittest.TestCase):
 
     def project(self, lines):
         """A project with piccolo_add_test, in which the programs are the targets `gtest_runner` and `plain_runner`."""
-        text = f'cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\ninclude("{SOURCES}/cmake/add_test.cmake")\n'
+        text = f'cmake_minimum_required(VERSION 4.4)\nproject(user NONE)\ninclude("{SOURCES}/cmake/add_test.cmake")\n'
         for target in ("gtest_runner", "plain_runner", "piccolo::piccolo-run"):
             path = PROGRAMS / target.removeprefix("piccolo::")
             text += f'add_executable({target} IMPORTED)\nset_target_properties({target} PROPERTIES IMPORTED_LOCATION "{path}")\n'

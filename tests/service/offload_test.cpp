@@ -22,7 +22,7 @@ using Records = std::vector<int>;
 
 Records up_to(int count) {
   Records all(static_cast<std::size_t>(count));
-  std::iota(all.begin(), all.end(), 0);  // NOLINT(modernize-use-ranges): not in g++ 12
+  std::ranges::iota(all, 0);
   return all;
 }
 

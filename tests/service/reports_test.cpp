@@ -137,7 +137,7 @@ Task<void> follow(const Follow& /*request*/, rpc::ServerStream<Follow>& stream) 
 Task<void> serve(Env& env) {
   rpc::Server server(env);
   server.on<Append>([](const Append& /*request*/) { return Append::Reply(Entry{5, ""}); });
-  // g++ 14 crashes on `&follow` in a unity build.
+  // g++ crashes on `&follow` in a unity build.
   server.on_stream<Follow>(
       [](const Follow& request, auto& stream) { return follow(request, stream); });
   co_await server.run(Endpoint(Address(), 7000), 500ms);

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 PROJECT = """
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(release NONE)
 add_custom_target(piccolo ALL sh ${CMAKE_SOURCE_DIR}/build.sh USES_TERMINAL)
 install(PROGRAMS ${CMAKE_BINARY_DIR}/bin/piccolo DESTINATION bin)

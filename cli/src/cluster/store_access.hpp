@@ -36,7 +36,6 @@ StoreOptions in_own_words(StoreOptions options);
 
 // How to get into a node.
 struct Login {
-  Login() = default;     // needed: g++ 12 miscompiles aggregates in awaits
   std::string password;  // may be empty
   TlsConfig tls;
   // The certificates of these nodes must name them. Members tell their addresses, not their names.

@@ -23,7 +23,6 @@ enum class GossipMistake : std::uint8_t {
 };
 
 struct Group {
-  Group() = default;  // declared, because g++ 12 miscompiles aggregates in awaits
   std::vector<Endpoint> members;
   std::size_t self = 0;
   GossipMistake mistake = GossipMistake::none;

@@ -31,7 +31,6 @@ struct ServerDisk {
 };
 
 struct ServerConfig {
-  ServerConfig() = default;       // declared, because g++ 12 miscompiles aggregates in awaits
   std::vector<Endpoint> servers;  // counted from 1
   Endpoint views;
   std::uint64_t self = nobody;

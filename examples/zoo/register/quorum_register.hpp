@@ -34,7 +34,6 @@ struct ReplicaDisk {
 };
 
 struct ReplicaConfig {
-  ReplicaConfig() = default;  // declared, because g++ 12 miscompiles aggregates in awaits
   std::vector<Endpoint> replicas;
   std::size_t self = 0;  // index of this replica
   ReplicaDisk* disk = nullptr;

@@ -1,6 +1,6 @@
 #pragma once
 
-// With libstdc++ 12, `std::stable_sort` gives a deprecation warning in clang++.
+// A stable sort that computes each key only once, and returns its result.
 
 #include <algorithm>
 #include <cstddef>

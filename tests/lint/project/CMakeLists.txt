@@ -1,5 +1,5 @@
 # A user's project. project_test.py builds it with and without a mistake in node.cpp.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(user LANGUAGES CXX)
 set(CMAKE_OPTIMIZE_DEPENDENCIES ON)  # libraries then build without their dependencies
 set(CMAKE_EXPORT_COMPILE_COMMANDS OFF)

@@ -25,7 +25,7 @@ inline constexpr std::size_t datagram_bytes_max_v6 = 65527;
 
 // The options of `Network::bind_datagram`.
 struct DatagramOptions {
-  DatagramOptions() noexcept = default;  // needed: g++ 12 miscompiles aggregates in awaits
+  DatagramOptions() noexcept = default;
   // The size of the receive buffer, including kernel overhead, counted like
   // `net.core.rmem_default`; 0: the system's default. Linux doubles and limits the requested size:
   // see SO_RCVBUF in socket(7).

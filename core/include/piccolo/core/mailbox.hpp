@@ -57,7 +57,6 @@ class Mailbox {
   // The awaitable that `send` returns.
   struct Send {
     using operation_type = SendOperation;
-    // Needs a constructor: g++ 12 destroys aggregates with such members twice in an await.
     Send(Mailbox& to, T what) : mailbox(&to), value(std::move(what)) {}
     Mailbox* mailbox;
     T value;

@@ -25,8 +25,8 @@ class ResolveOperation;
 
 // The options of `Network::listen`.
 struct ListenOptions {
-  ListenOptions() noexcept = default;  // needed: g++ 12 miscompiles aggregates in awaits
-  int backlog = 1024;                  // connections waiting to be accepted
+  ListenOptions() noexcept = default;
+  int backlog = 1024;  // connections waiting to be accepted
   // SO_REUSEADDR: listen even if connections of an earlier listener on the port still exist
   // (TIME_WAIT lasts a minute). Never shares the port with another listener.
   bool reuse_address = true;
@@ -165,7 +165,6 @@ struct Network::Connect {
 // The awaitable that `resolve` returns.
 struct Network::Resolve {
   using operation_type = ResolveOperation;
-  // Needs a constructor: g++ 12 destroys aggregates with such members twice in an await.
   Resolve(Network& over, std::string name, std::uint16_t at)
       : network(&over), host(std::move(name)), port(at) {}
   Network* network;

@@ -35,7 +35,7 @@ class PeerMember;
 // The members of a peer set, and the timing of its connections.
 // `read_peer_options` in <piccolo/config.hpp> reads them from a config.toml.
 struct PeerOptions {
-  PeerOptions() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+  PeerOptions() = default;
   // Listens on all IPv4 addresses. The list may contain this node.
   PeerOptions(std::uint16_t port, std::vector<HostPort> hosts);
 

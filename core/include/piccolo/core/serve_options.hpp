@@ -18,7 +18,7 @@ namespace piccolo {
 
 // A server's TLS, its limit on connections, and how long it drains.
 struct ServeOptions {
-  ServeOptions() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+  ServeOptions() = default;
 
   // Runs before each session, such as `Tls::acceptor()`. Its errors are logged.
   std::function<Task<Result<Stream>>(Stream)> wrap;

@@ -6,8 +6,7 @@
 // this project's build.
 //
 // Parameters are passed by value, except the environment and its parts, which outlive all tasks. A
-// capturing lambda must not be a coroutine. `co_await` stands alone in its statement, because
-// g++ 12 miscompiles it elsewhere (see docs/guide/lint.md; the linter enforces this).
+// capturing lambda must not be a coroutine.
 //
 // Every function of Piccolo that takes a callable keeps it, with its captures, until each task that
 // it has returned has been destroyed. So such a task may refer to the captures.
@@ -239,19 +238,3 @@ inline Task<void> detail::TaskPromise<void>::get_return_object() noexcept {
 }
 
 }  // namespace piccolo
-
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-// GCC PR 101976, fixed in version 13: `co_await send(Message{1, "hello"})` destroys the members of
-// an aggregate twice. A coroutine cannot see how it is called, so it must not take an aggregate
-// with a destructor by value. References are accepted, because named values are safe; the linter
-// finds the other cases.
-template <class T, class... Parameters>
-struct std::coroutine_traits<piccolo::Task<T>, Parameters...> {
-  static_assert(
-      ((!std::is_aggregate_v<Parameters> || std::is_trivially_destructible_v<Parameters>) && ...),
-      "g++ 12 destroys the aggregate twice in `co_await f(T{...})`: give the type of this "
-      "coroutine's parameter a constructor, or take a `const T&` to a variable that outlives the "
-      "task");
-  using promise_type = typename piccolo::Task<T>::promise_type;
-};
-#endif

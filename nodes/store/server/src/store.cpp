@@ -17,8 +17,6 @@ namespace piccolo::store {
 namespace {
 
 struct Listeners {
-  Listeners() = default;  // needed: g++ 12 miscompiles aggregates in awaits
-
   Listener members;
   Listener clients;
   std::optional<Listener> http;

@@ -143,7 +143,7 @@ CounterLayout read_counter_layout(const MappedObject& object, int descriptor) {
   if (finder.has_missed_units()) {
     warn_of_file(object,
                  "has counters of an unknown kind; build it with --coverage and without "
-                 "-fprofile-generate, with gcc 10 to 15 or with clang");
+                 "-fprofile-generate, with gcc 10 to 16 or with clang");
   }
   return layout;
 }

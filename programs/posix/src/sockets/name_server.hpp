@@ -22,7 +22,6 @@ Endpoint name_server(Env& env);
 
 // One question about a name.
 struct NameQuestion {
-  NameQuestion() = default;  // needed: g++ 12 miscompiles aggregates in awaits
   std::string name;
   unsigned type = 0;               // of the records that it asks for
   std::vector<std::byte> message;  // as it was sent

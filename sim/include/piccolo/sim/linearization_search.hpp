@@ -109,14 +109,9 @@ class LinearizationSearch {
 
   // Sorts the operations that returned before the unknown ones. All indices refer to this order.
   static std::size_t returned_first(std::vector<const Operation*>& operations) {
-    // Not std::stable_partition: clang++ reports that of libstdc++ as deprecated.
-    const auto is_unknown = [](const Operation* operation) { return !operation->output; };
-    std::vector<const Operation*> unknown;
-    std::ranges::copy_if(operations, std::back_inserter(unknown), is_unknown);
-    std::erase_if(operations, is_unknown);
-    const std::size_t returned = operations.size();
-    operations.insert(operations.end(), unknown.begin(), unknown.end());
-    return returned;
+    const auto unknown = std::ranges::stable_partition(
+        operations, [](const Operation* operation) { return operation->output.has_value(); });
+    return operations.size() - unknown.size();
   }
 
   static std::vector<PendingList::Interval> intervals(

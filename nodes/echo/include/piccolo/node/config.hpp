@@ -35,7 +35,7 @@ enum class TlsUse : std::uint8_t { off, optional, required };
 
 // [tls], for a store: docs/store/security.md. The three files are in PEM format.
 struct TlsConfig {
-  TlsConfig() = default;    // needed: g++ 12 miscompiles aggregates in awaits
+  TlsConfig() = default;
   std::string authority;    // the certificates that peers must be signed by
   std::string certificate;  // of this node
   std::string key;
@@ -98,7 +98,7 @@ struct StoreConfig {
 };
 
 struct NodeConfig {
-  NodeConfig() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+  NodeConfig() = default;
   DiscoveryConfig discovery;
   TimingConfig timing;
   LimitsConfig limits;

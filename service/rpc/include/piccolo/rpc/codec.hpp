@@ -364,7 +364,6 @@ struct Codec {
   static Result<Message> decode(std::string_view bytes) {
     detail::CborReader reader(bytes);
     Result<Message> message(std::in_place);
-    // With a single `return`, g++ 12 can crash when it inlines this into a coroutine.
     if (!detail::get(reader, *message, 0) || !reader.is_at_end())
       return failure(std::errc::bad_message);
     return message;

@@ -34,7 +34,7 @@ struct Context;
 
 // Whom a node trusts, and who it is, as PEM text.
 struct Identity {
-  Identity() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+  Identity() = default;
 
   // The certificates that peers must be signed by, or their own self-signed ones. Empty: a client
   // trusts those of the system.

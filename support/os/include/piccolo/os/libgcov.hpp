@@ -41,7 +41,7 @@ constexpr int gcc_of_version(std::uint32_t version) noexcept {
 constexpr std::uint32_t counter_kinds_of_gcc(int version) noexcept {
   if (version >= 10 && version <= 13) return 8;
   if (version == 14) return 9;
-  return version == 15 ? 10 : 0;
+  return version == 15 || version == 16 ? 10 : 0;
 }
 
 }  // namespace piccolo::os

@@ -40,8 +40,6 @@ namespace piccolo::consensus {
 
 // The TLS handshakes between members. Without them, members connect in plain text.
 struct LinkSecurity {
-  LinkSecurity() = default;  // needed: g++ 12 miscompiles aggregates in awaits
-
   std::function<Task<Result<Stream>>(Stream, std::string host)> connect;
   std::function<Task<Result<Stream>>(Stream)> accept;
   // Whether an error needs an operator, and so belongs in the log.

@@ -62,7 +62,7 @@ struct MemberHealth {
 // A member introduces itself with this when a connection begins, and repeats it while the
 // connection lasts.
 struct Hello {
-  Hello() = default;           // needed: g++ 12 miscompiles aggregates in awaits
+  Hello() = default;
   std::uint64_t cluster = 0;   // 0: it does not belong to one yet
   raft::ServerId server = 0;   // never 0
   bool fresh = true;           // it has no log, and no damaged one

@@ -18,7 +18,7 @@
 
 namespace piccolo::replication::detail {
 
-// g++ 12 reports an error if a template argument names a data member, so these rule that out first.
+// These only accept constants, so they rule out a data member of the same name first.
 template <class R>
 concept HasSince = !requires {
   requires std::is_member_pointer_v<decltype(&R::since)>;

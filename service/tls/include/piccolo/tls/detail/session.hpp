@@ -30,7 +30,6 @@ enum class Expected : std::uint8_t {
 
 // What this side asks of the peer.
 struct Demand {
-  Demand() = default;  // needed: g++ 12 miscompiles aggregates in awaits
   bool certificate = true;
   Expected peer = Expected::named;
   std::string host;                       // that this side has connected to; empty if it accepts

@@ -35,7 +35,7 @@ struct ClientCounters {
 };
 
 struct ClientOptions {
-  ClientOptions() = default;             // needed: g++ 12 miscompiles aggregates in awaits
+  ClientOptions() = default;
   std::uint32_t connections_max = 1024;  // see `ConnectionTable`
   RequestLimits limits;
   // Requests that a client can send while it reads no replies. Beyond this, it has 30 seconds to
