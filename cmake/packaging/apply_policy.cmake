@@ -21,6 +21,19 @@ piccolo (@CPACK_DEBIAN_PACKAGE_VERSION@) unstable; urgency=medium
   file(CHMOD ${doc} DIRECTORY_PERMISSIONS ${CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS})
 endforeach()
 
+# The programs need a newer C++ runtime than Debian's, so the package has a private copy of the compiler's.
+set(usr ${CPACK_TEMPORARY_DIRECTORY}/programs/usr)
+file(GLOB programs ${usr}/bin/*)
+file(GET_RUNTIME_DEPENDENCIES EXECUTABLES ${programs} RESOLVED_DEPENDENCIES_VAR libraries
+  PRE_INCLUDE_REGEXES "^lib(stdc[+][+]|gcc_s)[.]so" PRE_EXCLUDE_REGEXES ".")
+file(MAKE_DIRECTORY ${usr}/lib/piccolo)
+file(CHMOD ${usr}/lib/piccolo DIRECTORY_PERMISSIONS ${CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS})
+foreach(library IN LISTS libraries)
+  execute_process(COMMAND install --strip --mode=644 ${library} ${usr}/lib/piccolo COMMAND_ERROR_IS_FATAL ANY)
+endforeach()
+execute_process(COMMAND patchelf --set-rpath "$ORIGIN/../lib/piccolo" ${programs} COMMAND_ERROR_IS_FATAL ANY)
+configure_file(${CMAKE_CURRENT_LIST_DIR}/gcc-runtime ${usr}/share/doc/piccolo COPYONLY NO_SOURCE_PERMISSIONS)
+
 set(share ${CPACK_TEMPORARY_DIRECTORY}/programs/usr/share)
 file(GLOB pages ${share}/man/man1/*.1)
 compress(${pages})

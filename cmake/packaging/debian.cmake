@@ -35,13 +35,13 @@ a replicated key-value store with its systemd unit.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpiccolo-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # The static libraries need the shared ones that the programs were linked with. piccolo_lint needs Python.
-set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libdw-dev libfmt-dev liblua5.1-0-dev libnghttp2-dev libspdlog-dev
+set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libc6-dev libdw-dev libfmt-dev liblua5.1-0-dev libnghttp2-dev libspdlog-dev
   libssl-dev libtomlplusplus-dev python3)
 if(TARGET piccolo_posix)
   list(APPEND depends libarchive-dev libexpat1-dev libfyaml-dev libzydis-dev)
 endif()
 list(JOIN depends ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "cmake, g++")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "cmake (>= 4.4), g++ (>= 4:16)")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SUGGESTS libcli11-dev)  # for commands of the user's own
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION
 "Piccolo runs distributed programs in a simulator that injects faults of
