@@ -1,7 +1,10 @@
 # Debian with Piccolo in /usr/local: docker build -t piccolo .
 # Add your programs in an image that begins with `FROM piccolo`. docs/guide/ci.md has an example.
 FROM debian:12 AS build
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates
 COPY . /piccolo
+RUN /piccolo/cmake/dev/install_toolchain
 RUN /piccolo/dev package tarball
 
 FROM debian:12-slim

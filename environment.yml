@@ -5,9 +5,9 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gxx>=12
+  - gxx>=16
   - binutils
-  - cmake
+  - cmake>=4.4
   - ninja
   - python
   - cli11

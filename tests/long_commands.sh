@@ -141,7 +141,7 @@ test_upgrade() {
 test_clients() {
     need_server redis-server redis-server redis-server
     need redis-tools python3-redis php-cli php-symfony-lock php-predis
-    command -v npm >/dev/null || need nodejs npm
+    need_node
     build_product
     local name
     for name in failover discovery simulated; do

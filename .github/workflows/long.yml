@@ -39,4 +39,5 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - run: cmake/dev/install_toolchain
       - run: ./dev test-long ${{ matrix.name }}

@@ -18,7 +18,13 @@ jobs:
     runs-on: ubuntu-latest
     container: debian:${{ matrix.debian }}
     steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates
       - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: cmake/dev/install_toolchain
       - run: ./dev package
       - run: cmake/packaging/collect_release "$GITHUB_REF_NAME" build/packages release
       - uses: actions/upload-artifact@v4

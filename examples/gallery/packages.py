@@ -54,7 +54,7 @@ class Packages:
             links["pkg"] = install(["micromamba", "create", "-y", "-c", "conda-forge", "-p"], self.conda)
         if self.npm:
             if not shutil.which("node"):
-                raise Missing("apt-get install nodejs npm")
+                raise Missing("install Node.js 26")
             npm = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefix"]
             links["node_modules"] = install(npm, self.npm) / "node_modules"
         for name, target in links.items():

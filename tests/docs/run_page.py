@@ -104,7 +104,7 @@ class Reader:
         """Returns the number of checked blocks."""
         inherited = ("CXX", "CXXFLAGS", "CMAKE_GENERATOR", "TMPDIR")
         environment = {name: os.environ[name] for name in inherited if name in os.environ} | {
-            "PATH": f"{self.prefix}/bin:{Path(shutil.which('cmake')).parent}:/usr/bin:/bin:/usr/sbin:"
+            "PATH": f"{self.prefix}/bin:{Path(shutil.which('g++')).parent}:{Path(shutil.which('cmake')).parent}:/usr/bin:/bin:/usr/sbin:"
                     f"{Path(shutil.which('micromamba') or '/bin/micromamba').parent}",
             "CMAKE_PREFIX_PATH": f"{self.prefix}:{os.environ.get('CMAKE_PREFIX_PATH', '')}",
             "HOME": str(self.home),

@@ -19,7 +19,7 @@ class Configure(unittest.TestCase):
         for compiler in (project / "first", project / "second"):
             compiler.write_text('#!/bin/sh\nexec g++ "$@"\n')
             compiler.chmod(0o755)
-            subprocess.run(["bash", "-ec", f'{function}\nconfigure release "-DCMAKE_CXX_COMPILER=$0"', compiler],
+            subprocess.run(["bash", "-ec", f'need_toolchain() {{ :; }}\n{function}\nconfigure release "-DCMAKE_CXX_COMPILER=$0"', compiler],
                            cwd=project, check=True)
             cache = (project / "build/release/CMakeCache.txt").read_text()
             self.assertEqual(re.findall(r"PICCOLO_BUILD_TESTS:\w+=(\w+)", cache), ["ON"])

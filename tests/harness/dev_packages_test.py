@@ -10,12 +10,12 @@ from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 PACKAGES = {"Boost": "libboost1.81-dev", "CLI11": "libcli11-dev", "Catch2": "catch2", "GTest": "libgmock-dev",
-            "OpenSSL": "libssl-dev", "Python3": "python3", "Threads": "g++", "doctest": "doctest-dev", "fmt": "libfmt-dev",
+            "OpenSSL": "libssl-dev", "Python3": "python3", "Threads": "libc6-dev", "doctest": "doctest-dev", "fmt": "libfmt-dev",
             "hiredis": "libhiredis-dev", "nlohmann_json": "nlohmann-json3-dev", "rapidcheck": "librapidcheck-dev",
-            "piccolo": "g++"}
+            "piccolo": "libc6-dev"}
 # The first configuration of a whole tree ends the command. Nothing is installed or built.
 STUBS = {"dpkg-query": "return 1", "apt-get": "return 1", "env": 'echo "$*"', "sudo": 'echo "$*"', "micromamba": "true",
-         "cmake": '[[ $1 == --preset && $* != *TESTS=OFF* && $* != *COMPONENT=* ]] || return 0; '
+         "cmake": '[[ $1 != --version ]] || echo 4.4; [[ $1 == --preset && $* != *TESTS=OFF* && $* != *COMPONENT=* ]] || return 0; '
                   'echo "configured $2" >&9; exit 99'}
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 from build_image import Image
 from image_case import ImageTest
 from support import main, piccolo
-from workspace import CALM
+from workspace import CALM, GCC
 
 SERVER_ENTRYPOINT = """#!/bin/sh
 set -e
@@ -118,14 +118,14 @@ class ContainersTest(ImageTest):
         self.expect(0, ["replay", "1", *CALM], "PONG")
 
     def test_a_futex_in_a_shared_volume_is_refused_for_a_second_host(self):
-        self.compile("gcc", SHARED_FUTEX).write("image", cmd=["/program"])
+        self.compile(GCC, SHARED_FUTEX).write("image", cmd=["/program"])
         self.write("piccolo.toml", '[node.idle]\nrun = "sleep 1000"\n'
                                    '[client.a]\nimage = "./image"\ncount = 2\nvolumes = ["both:/shared"]\n')
         self.expect(0, ["replay", "1", *CALM], "futexes of several hosts in a shared volume")
 
     def test_stacks_and_gdb_have_the_symbols_of_the_image(self):
-        self.compile("gcc", "int main(void) {}").write("other", cmd=["/program"])
-        self.compile("gcc", CRASH, "-DFUNCTION=of_the_image").write("image", cmd=["/program"])
+        self.compile(GCC, "int main(void) {}").write("other", cmd=["/program"])
+        self.compile(GCC, CRASH, "-DFUNCTION=of_the_image").write("image", cmd=["/program"])
         Path("program").unlink()
         self.use("./image", 'depends_on = ["job"]\n[node.job]\nimage = "./other"\njob = true\n')
         self.expect(2, ["replay", "1", *CALM], "in of_the_image at program.c:1", "main at program.c:2")

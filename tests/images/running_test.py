@@ -9,6 +9,7 @@ from pathlib import Path
 from build_image import Image, output_of
 from image_case import ImageTest
 from support import main
+from workspace import GCC
 
 ONE = ["--seeds", "1..1", "--shard", "none", "--faults", "none", "--duration", "1s"]
 PROGRAM = r"""
@@ -59,13 +60,13 @@ class RunningTest(ImageTest):
             setattr(self, each.split(".")[0], str(found[0]))
 
     def test_glibc_musl_and_a_lone_static_program(self):
-        for compiler in (["gcc"], ["musl-gcc"], ["gcc", "-static"]):
+        for compiler in ([GCC], ["musl-gcc"], [GCC, "-static"]):
             self.build("image", *compiler)
             self.write("piccolo.toml", TOML.format("./image"))
             self.expect(1, ONE, "bad of 70:71 at 1700000000")
 
     def test_a_run_does_not_depend_on_the_cache_or_the_form_of_its_image(self):
-        self.build("image", "gcc", content="good")
+        self.build("image", GCC, content="good")
         output_of("skopeo", "copy", "oci:image", "docker-archive:saved.tar")
         hashes = set()
         for image in ("./image", "./image", "./saved.tar"):
@@ -108,7 +109,7 @@ class RunningTest(ImageTest):
         self.build("one/image", content="good")
         shutil.copytree("one", "two")
         shutil.copytree("one", "other")
-        self.build("other/image", "gcc", "-static", content="good")
+        self.build("other/image", GCC, "-static", content="good")
         for directory, shard in (("one", "1/2"), ("two", "2/2"), ("other", "2/2")):
             self.expect(0, ["--seeds", "1..4", "--duration", "1s", "--faults", "none", "--shard", shard, "--jsonl",
                             f"../{directory}.jsonl"], cwd=directory)

@@ -13,7 +13,8 @@ HERE = Path(__file__).resolve().parent
 
 def commands_for(file: Path) -> list[list[str]]:
     if file.suffix != ".go":
-        return [[TIDY, "-quiet", f"--config-file={HERE / 'clang-tidy-for-c.yaml'}", file.name, "--", "-xc", "-Wall", "-Wextra"]]
+        return [[TIDY, "-quiet", f"--config-file={HERE / 'clang-tidy-for-c.yaml'}", file.name, "--", "-xc", "-std=gnu23",
+                 "-Wall", "-Wextra"]]
     is_in_module = any((directory / "go.mod").exists() for directory in file.parents)
     return [["gofmt", "-d", file.name], ["go", "vet", "." if is_in_module else file.name]]
 

@@ -88,7 +88,7 @@ def main():
     folder = Path(sys.argv[4])
     for program in ("node", "npm", "chromium"):
         if not shutil.which(program):
-            skip(f"no {program}: apt-get install chromium nodejs npm")
+            skip(f"no {program}: install chromium and Node.js 26")
     install(folder)
     with tempfile.TemporaryDirectory() as made:
         pages = Path(made)

@@ -8,10 +8,10 @@ import subprocess
 from pathlib import Path
 
 from support import main
-from workspace import CALM, RunTest, needs_plain_build
+from workspace import CALM, GCC, GCOV, RunTest, needs_plain_build
 
 SOURCE = Path(__file__).resolve().with_name("covered.c")
-GCOV = {"gcc": ["gcov"], "clang-22": ["llvm-cov-22", "gcov"]}
+READERS = {GCC: [GCOV], "clang-22": ["llvm-cov-22", "gcov"]}
 WARNING = "warning: code coverage is incomplete: "
 
 
@@ -34,15 +34,15 @@ def damaged(data, draws, first=0, end=None):
 
 
 class Coverage(RunTest):
-    compiler = "gcc"
+    compiler = GCC
 
-    def build(self, compiler="gcc", *flags):
+    def build(self, compiler=GCC, *flags):
         self.compiler = compiler
         run(compiler, "--coverage", *flags, "-c", SOURCE, "-o", "p.o")
         run(compiler, "--coverage", *flags, "-pthread", "p.o", "-o", "p")
 
     def count(self, mark="STEP", of="p.o"):
-        found = re.search(rf"^ *(\S+?)\*?:.* {mark}\b", run(*GCOV[self.compiler], "-t", of), re.MULTILINE)
+        found = re.search(rf"^ *(\S+?)\*?:.* {mark}\b", run(*READERS[self.compiler], "-t", of), re.MULTILINE)
         return 0 if found[1] == "#####" else int(found[1])
 
     def replay(self, script, **more):
@@ -51,7 +51,7 @@ class Coverage(RunTest):
     def test_each_execution_counts_once_however_a_process_ends(self):
         steps = {"./p exit": 3, "./p exit; ./p exit; ./p exit": 9, "./p kill": 3, "./p _exit": 3, "./p wait & :": 3,
                  "./p fork": 8, "./p daemon": 8, "./p exec": 6, "./p exit; ./p failed-exec": 11, "./p spin": 5}
-        for build in (["gcc", "-O0"], ["gcc", "-O2", "-s", "-no-pie", "-fprofile-update=atomic"], ["clang-22", "-O0"],
+        for build in ([GCC, "-O0"], [GCC, "-O2", "-s", "-no-pie", "-fprofile-update=atomic"], ["clang-22", "-O0"],
                       ["clang-22", "-O2", "-s"]):
             self.build(*build)
             for script, expected in steps.items():
@@ -62,8 +62,8 @@ class Coverage(RunTest):
 
     def test_a_library_counts_whether_or_not_it_is_unloaded(self):
         self.build()
-        run("gcc", "--coverage", "-DLIBRARY", "-fPIC", "-c", SOURCE, "-o", "library.o")
-        run("gcc", "--coverage", "-shared", "library.o", "-o", "library.so")
+        run(GCC, "--coverage", "-DLIBRARY", "-fPIC", "-c", SOURCE, "-o", "library.o")
+        run(GCC, "--coverage", "-shared", "library.o", "-o", "library.so")
         self.replay("./p dlopen")
         self.assertEqual(self.count("WORK", "library.o"), 2)
 
@@ -81,23 +81,23 @@ class Coverage(RunTest):
                 self.assertEqual(re.sub(f"{WARNING}.*\n", "", without), first)
 
     def test_the_file_of_an_earlier_compilation_is_replaced(self):
-        self.build("gcc", "-O0")
+        self.build(GCC, "-O0")
         self.replay("./p fork")
         old = Path("p.gcda").read_bytes()
-        self.build("gcc", "-O2")
+        self.build(GCC, "-O2")
         Path("p.gcda").write_bytes(old)
         self.replay("./p kill")
         self.assertEqual(self.count(), 3)
 
     def test_an_older_program_leaves_the_counts_of_the_new_one(self):
-        self.build("gcc", "-O0")
+        self.build(GCC, "-O0")
         shutil.copy("p", "old")
-        self.build("gcc", "-O2")
+        self.build(GCC, "-O2")
         self.assertIn("belongs to a newer build", self.replay("./p kill; ./old kill"))
         self.assertEqual(self.count(), 3)
 
     def test_files_stay_below_the_prefix_and_links_are_not_followed(self):
-        self.build("gcc", "-fprofile-dir=/../outside")
+        self.build(GCC, "-fprofile-dir=/../outside")
         self.replay("./p kill", env=os.environ | {"GCOV_PREFIX": str(Path("prefix").resolve())})
         self.assertEqual([each.parts[0] for each in Path().rglob("*.gcda")], ["prefix"])
         self.build()
@@ -115,7 +115,7 @@ class Coverage(RunTest):
         self.expect(0, campaign, "p.gcda` is not a gcov file")
         self.assertEqual(Path("p.gcda").read_text(), "notes")
         self.assertIn("was written during the simulation", self.replay("cp p q; ./q exit"))
-        self.build("gcc", "-fprofile-generate")
+        self.build(GCC, "-fprofile-generate")
         self.assertIn("has counters of an unknown kind", self.replay("./p kill"))
         run("clang-22", "-fprofile-instr-generate", SOURCE, "-o", "p")
         self.assertIn("was built with -fprofile-instr-generate", self.replay("./p kill"))
@@ -146,7 +146,7 @@ class Coverage(RunTest):
 
     @needs_plain_build
     def test_all_workers_of_a_world_count_its_functions_and_coroutines(self):
-        self.compiler = "gcc" if os.environ["WORLD_COMPILER"] == "GNU" else "clang-22"
+        self.compiler = GCC if os.environ["WORLD_COMPILER"] == "GNU" else "clang-22"
         built = Path(os.environ["WORLD_OBJECT"])
         shutil.copy(built.with_suffix(".gcno"), ".")
         run(Path(os.environ["PROGRAMS"], "coverage_world"), "sim", "--seeds", "1..6", "--jobs", "2", "--shard", "none",

@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 from support import main
-from workspace import RunTest
+from workspace import GCC, RunTest
 
 STRESS = ["stress", "--strict", "--shard", "none", "--jobs", "1", "--max-failures", "1"]
 RACE = """
@@ -80,10 +80,10 @@ int main(void) {
   return a + b != 2;
 }
 """
-COMPILERS = (["cc"], ["cc", "-O0"], ["cc", "-fno-pie", "-no-pie"], ["cc", "-static"], ["musl-gcc", "-static"])
+COMPILERS = ([GCC], [GCC, "-O0"], [GCC, "-fno-pie", "-no-pie"], [GCC, "-static"], ["musl-gcc", "-static"])
 
 
-def build(source, compiler="cc", *options):
+def build(source, compiler=GCC, *options):
     subprocess.run([compiler, "-O2", "-s", "-pthread", "-fno-asynchronous-unwind-tables", *options, "-xc", "-", "-o", "subject"],
                    input=source, text=True, check=True)
     return "./subject"
@@ -116,13 +116,13 @@ class NoTables(RunTest):
         warning = "99 % of the code of `subject` cannot be decoded"
         self.assertNotIn(" runs)", self.expect(0, ["stress", "--shard", "none", *words], "all 10 seeds passed", warning))
         self.expect(6, [*STRESS, *words], warning)
-        build(DATA.replace("extern", '__attribute__((visibility("hidden"))) extern'), "cc", "-shared", "-fPIC")
+        build(DATA.replace("extern", '__attribute__((visibility("hidden"))) extern'), GCC, "-shared", "-fPIC")
         library = Path("subject").rename("plugin").resolve()
         loads = f'#include <dlfcn.h>\nint main(void) {{ return !dlopen("{library}", RTLD_NOW); }}'
         self.expect(6, [*STRESS, "--seeds", "1..10", "--", build(loads)], "of the code of `plugin` cannot be decoded")
 
     def test_a_template_in_a_program_with_tables_is_unchanged(self):
-        self.expect(0, ["stress", "replay", "1", "--", build(TEMPLATE, "cc", "-fasynchronous-unwind-tables")])
+        self.expect(0, ["stress", "replay", "1", "--", build(TEMPLATE, GCC, "-fasynchronous-unwind-tables")])
 
     def test_copies_of_a_template_run(self):
         for compiler in COMPILERS:

@@ -6,7 +6,7 @@ import subprocess
 
 from schedules import subject
 from support import main, piccolo
-from workspace import BUSY_LIMIT, CALM, IDLE, RunTest
+from workspace import BUSY_LIMIT, CALM, GCC, IDLE, RunTest
 
 LIBRARY = r"""
 #include <stdio.h>
@@ -30,7 +30,7 @@ __attribute__((constructor)) static void start(void) {
 class ConstructorTest(RunTest):
     def setUp(self):
         super().setUp()
-        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", "library.so"], input=LIBRARY, text=True, check=True)
+        subprocess.run([GCC, "-shared", "-fPIC", "-xc", "-", "-o", "library.so"], input=LIBRARY, text=True, check=True)
         command = "sleep 1; LD_PRELOAD=./library.so /bin/true; " * 2 + "sleep 1000"
         self.nodes = ["--node", f"a={command}", "--node", f"b={command}"]
 

@@ -4,8 +4,10 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from workspace import GCC
+
 SOURCE = Path(__file__).resolve().with_name("schedules.c")
-LINKINGS = {"dynamic": ["cc"], "static": ["cc", "-static"], "musl": ["musl-gcc"]}
+LINKINGS = {"dynamic": [GCC], "static": [GCC, "-static"], "musl": ["musl-gcc"]}
 _DIRECTORY = tempfile.TemporaryDirectory()
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from schedules import LINKINGS, SOURCE, line_of, subject
 from support import main, piccolo
-from workspace import CALM, RunTest
+from workspace import CALM, GCC, RunTest
 
 ONE_SHARD = ["--shard", "none", "--jobs", "1"]
 
@@ -94,7 +94,7 @@ class Faults(ScheduleTest):
         source = ("#include <pthread.h>\n#include <unistd.h>\n"
                   f"void* work(void* unused) {{ {'getpid(); ' * 30} return unused; }}\n"
                   "int main() { pthread_t other; pthread_create(&other, 0, work, 0); work(0); pthread_join(other, 0); }\n")
-        subprocess.run(["cc", "-pthread", "-xc", "-", "-o", "calls"], input=source, text=True, check=True)
+        subprocess.run([GCC, "-pthread", "-xc", "-", "-o", "calls"], input=source, text=True, check=True)
         # By then, the groups are single points. Every third one of these seeds takes more than calls.
         all_seeds = [tens + last for tens in range(900, 970, 10) for last in (2, 6, 8, 9)]
         seeds = [seed for index, seed in enumerate(all_seeds) if index % 3 != 2]

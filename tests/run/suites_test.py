@@ -7,7 +7,7 @@ import tomllib
 from pathlib import Path
 
 from support import main, piccolo
-from workspace import RunTest
+from workspace import GXX, RunTest
 
 SUITE = Path(__file__).resolve().with_name("counting_suite.py")
 ONE = ["--seeds", "1..1", "--check-determinism", "none"]
@@ -149,7 +149,7 @@ E   refused</failure></testcase></testsuite>""")
     def test_an_uncaught_exception_names_its_key(self):
         self.write("case.cpp", '#include <cstdlib>\n#include <stdexcept>\n'
                    f'int main() {{ if (std::system("{IS_UP}") != 0) throw std::runtime_error("refused"); }}\n')
-        subprocess.run(["g++", "-o", "case", "case.cpp"], check=True)
+        subprocess.run([GXX, "-o", "case", "case.cpp"], check=True)
         self.describe("./case", keys="")
         self.expect(1, [*ONE, *OUTAGE], "failed `crash`", "add `may_abort = true` to [client.tests]")
         self.describe("./case", keys="may_abort = true")

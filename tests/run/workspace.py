@@ -3,13 +3,15 @@
 import atexit
 import json
 import os
+import shutil
 import tempfile
 import unittest
 from pathlib import Path
 
 from support import CliTest, piccolo
 
-# The programs of Debian, and not those of the developer.
+# The tests use the developer's GCC, but otherwise only the programs of Debian.
+GCC, GXX, GCOV = (shutil.which(name) or name for name in ("gcc", "g++", "gcov"))
 os.environ["PATH"] = "/usr/bin:/bin"
 # Not the cache of the developer either, also without ctest.
 _CACHE = tempfile.TemporaryDirectory()

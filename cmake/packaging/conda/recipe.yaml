@@ -18,7 +18,7 @@ requirements:
   build:
     - ${{ compiler('cxx') }}
     - ${{ stdlib('c') }}
-    - cmake
+    - cmake >=4.4
     - ninja
     - python
   host:
