@@ -7,7 +7,7 @@ framework=(core config os net_sim net_real service web sim)
 
 fingerprint() { "$@" --shard none --check none --json | grep -o '"fingerprint": *"[0-9a-f]*"'; }
 
-# compare_hashes PRESET ARGUMENT...: a campaign must give the same runs as with Debian's g++.
+# compare_hashes PRESET ARGUMENT...: a campaign must give the same runs as in build/release.
 compare_hashes() {
     local ours theirs
     ours=$(fingerprint build/release/bin/piccolo "${@:2}")
