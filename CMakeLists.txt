@@ -58,6 +58,8 @@ target_compile_options(piccolo_options INTERFACE
   $<$<BOOL:${PICCOLO_WERROR}>:-Werror>
   # g++ sees null pointers that cannot be once it inlines, so this one is left to clang.
   $<$<CXX_COMPILER_ID:Clang>:-Wnull-dereference>
+  # `std::expected` is [[nodiscard]], so clang warns of each `co_await f();` whose failure does not matter. g++ finds all other cases.
+  $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-value>
   # g++ takes a reference from a function with a temporary argument for a dangling one.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-reference>)
 # With this much heap, in kB, g++ rarely collects garbage, and compiles faster.
