@@ -133,6 +133,8 @@ class Recipes(Case):
     def test_release(self):
         workflow = yaml.safe_load((SOURCES / ".github/workflows/release.yml").read_text(encoding="utf-8"))
         build, publish = (workflow["jobs"][job]["steps"] for job in ("build", "publish"))
+        commands = [step["run"] for step in build if "run" in step]
+        script = "\n".join(commands[commands.index("./dev package"):])  # the earlier steps would change this machine
         (self.root / "cmake").symlink_to(SOURCES / "cmake")
         self.write("piccolo/bin/piccolo", "")
         self.write("piccolo/lib/piccolo/libc.so", "")
@@ -143,7 +145,6 @@ class Recipes(Case):
                               f": >piccolo_1+debian{debian}_amd64.deb\n"
                               f"echo {debian} >../../piccolo/made_on\n"
                               f"tar -C ../.. -czf piccolo-{VERSION}-linux-x86_64.tar.gz piccolo\n")
-            script = "\n".join(step["run"] for step in build if "run" in step)
             self.expect(2, script, "the tag must be", GITHUB_REF_NAME="v99")
             self.expect(0, script, GITHUB_REF_NAME=f"v{VERSION}")
         self.write("services/gh", '#!/bin/sh\necho "$@"; sha256sum --check SHA256SUMS\n'
