@@ -11,7 +11,12 @@ from workspace import GCC, RunTest
 STRESS = ["stress", "--strict", "--shard", "none", "--jobs", "1", "--max-failures", "1"]
 RACE = """
 #include <pthread.h>
-static void* add(void* total) { *(volatile int*)total += 1; return 0; }
+static void increment(int* total) {
+  const int seen = *total;
+  __asm__ volatile("" ::: "memory");  // or the update would be one instruction
+  *total = seen + 1;
+}
+static void* add(void* total) { increment(total); return 0; }
 int main(void) {
   int total = 0;
   pthread_t a, b;
@@ -96,7 +101,7 @@ class NoTables(RunTest):
                 self.expect(1, [*STRESS, "--seeds", "1..1000", "--", build(RACE, *compiler)], "failed `test succeeds`")
 
     def test_its_fix_passes(self):
-        fixed = RACE.replace("*(volatile int*)total += 1", "__sync_fetch_and_add((int*)total, 1)")
+        fixed = RACE.replace("increment(total)", "__sync_fetch_and_add((int*)total, 1)")
         for compiler in COMPILERS:
             with self.subTest(compiler):
                 self.expect(0, [*STRESS, "--seeds", "1..40", "--check", "all", "--", build(fixed, *compiler)])

@@ -30,12 +30,15 @@ static void run_twice(void* (*work)(void*)) {
 
 static volatile long total;
 
+// Keeps gcc from merging a read and a write into one instruction, which no preemption can split.
+#define opaque(value) ({ long copy = (value); __asm__("" : "+r"(copy)); copy; })
+
 static void* add(void* unused) {
   clock_gettime(CLOCK_MONOTONIC, &(struct timespec){});  // an explanation must go on after it
   for (int i = 0; i < rounds; ++i) {
     if (is_fixed) pthread_mutex_lock(&mutex);
-    const long seen = total;  // reads
-    total = seen + 1;         // writes
+    const long seen = total;   // reads
+    total = opaque(seen) + 1;  // writes
     if (is_fixed) pthread_mutex_unlock(&mutex);
   }
   return unused;
@@ -90,7 +93,7 @@ static int processes(void) {
   const pid_t child = fork();
   for (int i = 0; i < rounds; ++i) {
     if (is_fixed) __atomic_fetch_add(shared, 1, __ATOMIC_SEQ_CST);
-    if (!is_fixed) *shared = *shared + 1;
+    if (!is_fixed) *shared = opaque(*shared) + 1;
   }
   if (child == 0) _exit(0);
   wait(NULL);
