@@ -113,6 +113,8 @@ class Image:
         listed = subprocess.run([*words, os.path.abspath(program)], capture_output=True, text=True, check=False).stdout
         for library in re.findall(r"(/\S+) \(0x", listed):
             self.copy(library)
+            if not library.startswith(("/lib", "/usr/lib")):  # such as the runtime of a newer compiler
+                self.copy("/etc/ld.so.cache")
 
     def copy(self, path):
         """Adds a path of this machine, and all that leads to it or that it links to, but not the files of a directory."""
