@@ -1,33 +1,23 @@
 """What a declaration promises beyond its name: signatures, defaults, and the alternatives of a variant. For names.py."""
 
 import re
-from ctypes import c_int, c_uint, c_void_p
 from typing import Iterator
 
-from clang.cindex import AccessSpecifier, Cursor, CursorKind, _CXString, conf, register_function
+from clang.cindex import AccessSpecifier, Cursor, CursorKind, PrintingPolicy, PrintingPolicyProperty, conf
 
 _FUNCTIONS = (CursorKind.FUNCTION_DECL, CursorKind.FUNCTION_TEMPLATE)
 _WITH_MEMBERS = (CursorKind.STRUCT_DECL, CursorKind.CLASS_DECL, CursorKind.CLASS_TEMPLATE, CursorKind.TYPE_ALIAS_TEMPLATE_DECL)
 _ALIASES = (CursorKind.TYPE_ALIAS_DECL, CursorKind.TYPEDEF_DECL)
 _TYPED = (*_ALIASES, CursorKind.FUNCTION_DECL, CursorKind.CXX_METHOD, CursorKind.FIELD_DECL, CursorKind.VAR_DECL,
           CursorKind.CXX_BASE_SPECIFIER)
-_WITHOUT_BODY, _WITHOUT_ATTRIBUTES = 17, 18  # CXPrintingPolicy_TerseOutput and CXPrintingPolicy_PolishForDeclaration
-
-# The bindings lack these functions of libclang.
-for _prototype in [("clang_getCursorPrintingPolicy", [Cursor], c_void_p),
-                   ("clang_PrintingPolicy_setProperty", [c_void_p, c_int, c_uint], None),
-                   ("clang_PrintingPolicy_dispose", [c_void_p], None),
-                   ("clang_getCursorPrettyPrinted", [Cursor, c_void_p], _CXString, _CXString.from_result)]:
-    register_function(conf.lib, _prototype, False)
 
 
 def _printed(cursor: Cursor) -> str:
     """The declaration with its constraints and default arguments, but without the names of its parameters."""
-    policy = conf.lib.clang_getCursorPrintingPolicy(cursor)
-    for each in (_WITHOUT_BODY, _WITHOUT_ATTRIBUTES):
-        conf.lib.clang_PrintingPolicy_setProperty(policy, each, 1)
-    text = " ".join(conf.lib.clang_getCursorPrettyPrinted(cursor, policy).split())
-    conf.lib.clang_PrintingPolicy_dispose(policy)
+    policy = PrintingPolicy.create(cursor)
+    policy.set_property(PrintingPolicyProperty.TerseOutput, 1)  # no body
+    policy.set_property(PrintingPolicyProperty.PolishForDeclaration, 1)  # no attributes
+    text = " ".join(cursor.pretty_printed(policy).split())
     for child in cursor.get_children():
         if child.kind == CursorKind.PARM_DECL and child.spelling:
             text = re.sub(rf" ?(?<![\w:]){child.spelling}(?=[,)]| =)", "", text)
@@ -40,7 +30,7 @@ def overloads(cursor: Cursor) -> Iterator[str]:
         yield _printed(cursor)
     elif cursor.kind == CursorKind.USING_DECLARATION:
         for index in range(conf.lib.clang_getNumOverloadedDecls(cursor.referenced)):
-            yield from overloads(conf.lib.clang_getOverloadedDecl(cursor.referenced, index))
+            yield from overloads(Cursor.from_cursor_result(conf.lib.clang_getOverloadedDecl(cursor.referenced, index), cursor))
 
 
 def _variants_in(spelling: str) -> Iterator[str]:

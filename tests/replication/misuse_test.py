@@ -50,7 +50,8 @@ class Misuse(unittest.TestCase):
         includes = [f"-I{ROOT / each}/include" for each in ("core", "service/rpc", "service/replication")]
         done = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"],
                               input=source, capture_output=True, text=True, check=False)
-        errors = [line for line in done.stderr.splitlines() if "error:" in line]
+        # g++ indents the lines that only explain an error.
+        errors = [line for line in done.stderr.splitlines() if "error:" in line and not line.startswith(" ")]
         cures = [*filter(None, CURES.values()), TASK_CURE]
         self.assertEqual(len(errors), len(cures), errors)
         for cure in cures:

@@ -7,7 +7,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from support import main
+from support import main, piccolo
 from workspace import CALM, GCC, GCOV, RunTest, needs_plain_build
 
 SOURCE = Path(__file__).resolve().with_name("covered.c")
@@ -69,7 +69,7 @@ class Coverage(RunTest):
 
     def test_counts_add_up_with_those_of_real_processes_and_change_no_run(self):
         script = "./p exit; ./p kill; ls; cksum p.gcda"
-        for compiler in GCOV:
+        for compiler in READERS:
             with self.subTest(compiler=compiler):
                 self.build(compiler)
                 Path("p.gcda").unlink(missing_ok=True)
@@ -121,7 +121,7 @@ class Coverage(RunTest):
         self.assertIn("was built with -fprofile-instr-generate", self.replay("./p kill"))
 
     def test_a_damaged_file_of_counts_never_fails_a_run(self):
-        for compiler in GCOV:
+        for compiler in READERS:
             self.build(compiler)
             run("./p", "exit")
             whole = Path("p.gcda").read_bytes()
@@ -142,7 +142,8 @@ class Coverage(RunTest):
         for seed in range(20):
             with self.subTest(seed=seed):
                 Path("p").write_bytes(damaged(whole, random.Random(seed), offset, offset + size))
-                self.replay("./p kill")
+                # The damage can also hit the program's own data.
+                self.assertRegex(piccolo("replay", "1", *CALM, *node("./p kill")).out, "seed 1 passed|`p` crashed with")
 
     @needs_plain_build
     def test_all_workers_of_a_world_count_its_functions_and_coroutines(self):
