@@ -41,6 +41,11 @@ piccolo_command_test("unit:task: a dropped task does not compile" COMMAND ${comp
 add_test(NAME "unit:task: an awaited task compiles" COMMAND ${compile_task} -DAWAITED)
 set_tests_properties("unit:task: an awaited task compiles" PROPERTIES LABELS unit)
 
+piccolo_command_test("unit:task: an older g++ is refused"
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -E -w -o /dev/null -U__clang__ -U__GNUC__ -D__GNUC__=15
+    -I${PROJECT_SOURCE_DIR}/core/include ${CMAKE_CURRENT_SOURCE_DIR}/compile/dropped_task.cpp
+  EXIT_CODE 1 OUTPUT "Piccolo needs g[+][+] 16 or later")
+
 set(compile_await ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only
     -I${PROJECT_SOURCE_DIR}/core/include ${CMAKE_CURRENT_SOURCE_DIR}/compile/not_awaitable.cpp)
 piccolo_command_test("unit:task: awaiting another library names the cure" COMMAND ${compile_await} -DFOREIGN

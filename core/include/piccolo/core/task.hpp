@@ -11,6 +11,11 @@
 // Every function of Piccolo that takes a callable keeps it, with its captures, until each task that
 // it has returned has been destroyed. So such a task may refer to the captures.
 
+// The libraries need GCC 16's runtime, and g++ 12 would miscompile coroutines without a warning.
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 16
+#error "Piccolo needs g++ 16 or later. With CMake, choose it in a new build directory."
+#endif
+
 #include <coroutine>
 #include <exception>
 #include <optional>
