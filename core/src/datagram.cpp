@@ -5,11 +5,11 @@
 namespace piccolo {
 
 void DatagramBackend::complete_receive(Result<Received> result) noexcept {
-  std::exchange(receiving_, nullptr)->finish(std::move(result));
+  std::exchange(receiving_, nullptr)->finish(result);
 }
 
 void DatagramBackend::complete_send(Result<std::size_t> result) noexcept {
-  std::exchange(sending_, nullptr)->finish(std::move(result));
+  std::exchange(sending_, nullptr)->finish(result);
 }
 
 void DatagramReceiveOperation::start() {

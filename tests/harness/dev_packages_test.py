@@ -15,7 +15,8 @@ PACKAGES = {"Boost": "libboost1.81-dev", "CLI11": "libcli11-dev", "Catch2": "cat
             "piccolo": "libc6-dev"}
 # The first configuration of a whole tree ends the command. Nothing is installed or built.
 STUBS = {"dpkg-query": "return 1", "apt-get": "return 1", "env": 'echo "$*"', "sudo": 'echo "$*"', "micromamba": "true",
-         "cmake": '[[ $1 != --version ]] || echo 4.4; [[ $1 == --preset && $* != *TESTS=OFF* && $* != *COMPONENT=* ]] || return 0; '
+         "cmake": '[[ $1 != --version ]] || echo 4.4; '
+                  '[[ $1 == --preset && $* != *TESTS=OFF* && $* != *COMPONENT=* ]] || return 0; '
                   'echo "configured $2" >&9; exit 99'}
 
 

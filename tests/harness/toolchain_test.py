@@ -17,7 +17,8 @@ def bash(script, *arguments, **functions):
 
 class Toolchain(unittest.TestCase):
     def check(self, **functions):
-        return bash('source "$0"; need_version tool 4.4 --version', SCRIPTS / "toolchain.sh", die='echo "$*"; exit 2', **functions)
+        script = 'source "$0"; need_version tool 4.4 --version'
+        return bash(script, SCRIPTS / "toolchain.sh", die='echo "$*"; exit 2', **functions)
 
     def test_versions_are_compared_as_numbers(self):
         for version, code in (("3.25.1", 2), ("4.3.9", 2), ("4.4", 0), ("4.4.0", 0), ("4.10.1", 0), ("10.0", 0), ("", 2)):
@@ -30,7 +31,8 @@ class Toolchain(unittest.TestCase):
         self.assertIn("needs tool 4.4 or later, but it is not in PATH", self.check().stdout)
 
     def test_another_installation_is_kept(self):
-        for name, create in (("node", lambda path: path.write_text("mine")), ("cmake", lambda path: path.symlink_to("/opt/mine"))):
+        others = {"node": lambda path: path.write_text("mine"), "cmake": lambda path: path.symlink_to("/opt/mine")}
+        for name, create in others.items():
             with self.subTest(name), tempfile.TemporaryDirectory() as root:
                 Path(root, "etc").mkdir()
                 Path(root, "usr/local/bin").mkdir(parents=True)

@@ -35,7 +35,7 @@ void parse_as_check(std::string_view line) {
   PICCOLO_ASSERT(!name.empty() && name.size() <= check_name_bytes_max, "not a name");
   if (check->row->keyword != "@rises") return;
   const std::string& number = check->fields.at(1);
-  PICCOLO_ASSERT(compare_numbers(number, number) == 0, "a number differs from itself");
+  PICCOLO_ASSERT(std::is_eq(compare_numbers(number, number)), "a number differs from itself");
 }
 
 void parse_as_assertion(std::string_view line) {

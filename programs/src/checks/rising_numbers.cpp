@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <compare>
 #include <optional>
 #include <tuple>
 
@@ -66,7 +67,7 @@ void RisingNumbers::rises(const LineOrigin& origin, CheckFields fields) {
         [&greatest] { return greatest.is_compared; });
   }
   greatest.is_compared = true;
-  if (compare_numbers(number, greatest.number) > 0) {
+  if (std::is_gt(compare_numbers(number, greatest.number))) {
     greatest = {number, origin, true};
     return;
   }

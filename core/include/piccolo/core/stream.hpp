@@ -227,13 +227,13 @@ struct Stream::WriteSome {
 inline void StreamBackend::complete_read(Result<std::size_t> result) noexcept {
   last_transfer_ = Transfer::read;
   has_read_ = true;
-  std::exchange(reading_, nullptr)->finish(std::move(result));
+  std::exchange(reading_, nullptr)->finish(result);
 }
 
 inline void StreamBackend::complete_write(Result<std::size_t> result) noexcept {
   last_transfer_ = Transfer::write;
   has_written_ = true;
-  std::exchange(writing_, nullptr)->finish(std::move(result));
+  std::exchange(writing_, nullptr)->finish(result);
 }
 
 inline ReadOperation::ReadOperation(const Stream::ReadSome& description) noexcept
