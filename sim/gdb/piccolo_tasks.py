@@ -8,8 +8,6 @@ from piccolo_gdb import read_word, say
 
 # What the compilers add to a frame.
 _INTERNAL = re.compile(r"_Coro_|__|Aw\d|[IF]s(?:_|$)|T\d{3}|D\.|(?:class|struct)_|(?:Pointer|Unknown)Type_")
-# What `info scope` prints for a variable at an offset from the pointer to the frame, which is on the stack.
-_IN_FRAME = re.compile(r"Symbol (\S+) is a complex .*\n.*DW_OP_fbreg.*\n.*DW_OP_deref\n.*DW_OP_plus_uconst (\d+)\n, length")
 
 
 class Task(NamedTuple):
@@ -69,24 +67,6 @@ def _typed_frame(task: Task) -> Any:
     return None
 
 
-def _variables_in_scope(task: Task) -> dict[str, Any]:
-    """g++ 12 gives the frame of a member function an empty type, but describes each variable by its offset in the frame."""
-    start = read_word(task.frame)
-    function: Any = gdb.block_for_pc(start)
-    lines: Any = gdb.find_pc_line(start).symtab.linetable().line(task.line) or []
-    pc = max((each.pc for each in lines if function.start <= each.pc < function.end), default=start)
-    types: dict[str, Any] = {}
-    block: Any = gdb.block_for_pc(pc)
-    while block is not None and not block.is_static:
-        types = {symbol.name: symbol.type for symbol in block} | types
-        block = block.superblock
-    found: dict[str, Any] = {}
-    for name, offset in _IN_FRAME.findall(gdb.execute(f"info scope *{pc}", to_string=True) or ""):
-        if name in types and name not in found:
-            found[name] = gdb.Value(task.frame + int(offset)).cast(types[name].pointer()).dereference()
-    return found
-
-
 def _show_variable(name: str, value: Any) -> None:
     try:
         text = value.format_string(max_depth=2, max_elements=40, deref_refs=False)
@@ -105,9 +85,7 @@ def show_fiber(fiber: Fiber) -> None:
             say("        no variables; compile it with -g")
             continue
         fields = frame.type.target().fields()
-        variables = {field.name: frame.dereference()[field] for field in fields if field.name} or _variables_in_scope(task)
-        if not variables:
-            say("        no variables: g++ 12 does not describe those of an optimised member function; compile it with -O0")
+        variables = {field.name: frame.dereference()[field] for field in fields if field.name}
         for name, value in variables.items():
             if name == "this":
                 gdb.set_convenience_variable(f"this{number}", value)
