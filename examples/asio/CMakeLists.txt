@@ -1,6 +1,7 @@
 if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
   cmake_minimum_required(VERSION 4.4)
   project(asio LANGUAGES CXX)
+  set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
   set(CMAKE_CXX_STANDARD 23)
   find_package(piccolo REQUIRED)
 endif()

@@ -1,6 +1,7 @@
 if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
   cmake_minimum_required(VERSION 4.4)
   project(gateway LANGUAGES CXX)
+  set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
   find_package(piccolo REQUIRED)
   find_package(CLI11 REQUIRED)
 endif()
