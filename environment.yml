@@ -26,4 +26,5 @@ dependencies:
   # for the tests
   - catch2>=3
   - curl
+  - nodejs>=26
   - rapidcheck

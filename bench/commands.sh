@@ -173,7 +173,7 @@ bench_blind() {
     need "${build_packages[@]}" "${test_packages[@]}" sqlite3 libsqlite3-dev gunicorn python3-flask python3-psycopg2 python3-requests
     need_gallery
     need_server nginx /usr/sbin/nginx nginx
-    need_node
+    need_debian_node
     build release --target piccolo-run piccolo_planted
     local root=$PWD
     cd "$caller_directory" || exit
@@ -203,7 +203,7 @@ bench_compare() {
     need_server redis-server redis-server redis-server
     need_server etcd-server /usr/bin/etcd etcd
     need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
-    need_node
+    need_debian_node
     [[ " $*" == *" --candidate"* || " $*" == *" --baseline-only"* ]] || build_product piccolo-run
     cd "$caller_directory" || exit
     python3 -B "$measure" "$@"
@@ -242,7 +242,7 @@ bench_explanations() {
     local measure=$PWD/bench/explanations/measure
     need "${build_packages[@]}" "${test_packages[@]}" sqlite3 libsqlite3-dev gunicorn python3-{flask,psycopg2,requests}
     need_gallery
-    need_node
+    need_debian_node
     [[ " $*" == *" --bin"* ]] || build release --target piccolo-run zoo
     cd "$caller_directory" || exit
     python3 -B "$measure" "$@"

@@ -36,7 +36,7 @@ test_compose() {
 
 test_services() {
     need umoci gunicorn python3-flask python3-psycopg2 python3-redis python3-pytest golang-go curl sqlite3 patch
-    need_node
+    need_debian_node
     need_server redis-server redis-server redis-server
     need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
     build_product piccolo-run

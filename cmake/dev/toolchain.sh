@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The versions of the tools that Debian's packages are too old for. `dev` reads this file, and provides `die`.
+# The versions of the tools that Debian's packages are too old for. `dev` reads this file, and provides `die` and `need`.
 
 # need_version PROGRAM MINIMUM OPTION: the option makes the program print its version.
 need_version() {
@@ -18,3 +18,9 @@ need_toolchain() {
 }
 
 need_node() { need_version node 26 --version; }
+
+# The gallery and the benchmarks run old programs with Debian's PATH, so that their results do not depend on the machine.
+need_debian_node() {
+    need_node
+    [[ -x /usr/bin/node ]] || need nodejs
+}

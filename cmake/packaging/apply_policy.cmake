@@ -24,11 +24,11 @@ endforeach()
 # The programs need a newer C++ runtime than Debian's, so the package has a private copy of the compiler's.
 set(usr ${CPACK_TEMPORARY_DIRECTORY}/programs/usr)
 file(GLOB programs ${usr}/bin/*)
-file(GET_RUNTIME_DEPENDENCIES EXECUTABLES ${programs} RESOLVED_DEPENDENCIES_VAR libraries
-  PRE_INCLUDE_REGEXES "^lib(stdc[+][+]|gcc_s)[.]so" PRE_EXCLUDE_REGEXES ".")
 file(MAKE_DIRECTORY ${usr}/lib/piccolo)
 file(CHMOD ${usr}/lib/piccolo DIRECTORY_PERMISSIONS ${CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS})
-foreach(library IN LISTS libraries)
+foreach(name IN ITEMS libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CPACK_PICCOLO_COMPILER} -print-file-name=${name}
+    OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   execute_process(COMMAND install --strip --mode=644 ${library} ${usr}/lib/piccolo COMMAND_ERROR_IS_FATAL ANY)
 endforeach()
 execute_process(COMMAND patchelf --set-rpath "$ORIGIN/../lib/piccolo" ${programs} COMMAND_ERROR_IS_FATAL ANY)

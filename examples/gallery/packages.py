@@ -53,8 +53,8 @@ class Packages:
         if self.conda:
             links["pkg"] = install(["micromamba", "create", "-y", "-c", "conda-forge", "-p"], self.conda)
         if self.npm:
-            if not shutil.which("node"):
-                raise Missing("install Node.js 26")
+            if not shutil.which("node", path="/usr/bin") or not shutil.which("npm"):
+                raise Missing("apt-get install nodejs npm")
             npm = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefix"]
             links["node_modules"] = install(npm, self.npm) / "node_modules"
         for name, target in links.items():
