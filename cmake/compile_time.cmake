@@ -1,5 +1,12 @@
 # Shortens the build: one precompiled header for all components, and little optimisation for code whose speed does not matter.
 
+# Lets a target use the precompiled header of another. CMake would warn of that if they are turned off.
+function(piccolo_reuse_from target owner)
+  if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+    target_precompile_headers(${target} REUSE_FROM ${owner})
+  endif()
+endfunction()
+
 # piccolo_reuse_headers(target) gives the precompiled header to a target that links fmt. Position-independent code needs its own.
 # Without unity builds there is none, so that a missing include is an error.
 function(piccolo_reuse_headers target)
@@ -21,7 +28,7 @@ function(piccolo_reuse_headers target)
     target_precompile_headers(${headers} PRIVATE <algorithm> <charconv> <chrono> <coroutine> <deque> <expected> <filesystem>
       <functional> <list> <map> <memory> <optional> <ranges> <set> <span> <variant> <fmt/format.h>)
   endif()
-  target_precompile_headers(${target} REUSE_FROM ${headers})
+  piccolo_reuse_from(${target} ${headers})
   # With a precompiled <string>, g++ warns of impossible sizes in its inlined copies (GCC PR 105329).
   target_compile_options(${target} PRIVATE
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-error=invalid-pch;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")

@@ -49,7 +49,7 @@ file(CONFIGURE OUTPUT adapter.cpp CONTENT "#include \"catch.hpp\"\n#include <pic
 add_library(piccolo_test_adapter OBJECT ${CMAKE_CURRENT_BINARY_DIR}/adapter.cpp)
 target_include_directories(piccolo_test_adapter PRIVATE ${PROJECT_SOURCE_DIR}/sim/include)
 target_link_libraries(piccolo_test_adapter PRIVATE plain_tests_options)
-target_precompile_headers(piccolo_test_adapter REUSE_FROM plain_tests)
+piccolo_reuse_from(piccolo_test_adapter plain_tests)
 
 # lld links a test program in a sixth of the time of GNU ld. The product and the programs under test keep the default linker.
 add_library(fast_linker INTERFACE)
@@ -138,7 +138,7 @@ function(piccolo_test target)
     set(settings optimised_tests)
   endif()
   target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo::os piccolo_test_main piccolo_test_adapter)
-  target_precompile_headers(${target} REUSE_FROM ${settings})
+  piccolo_reuse_from(${target} ${settings})
   if(NOT folder MATCHES "^(campaign|guards|os)$")  # these test stack traces and replaced symbols, as users' programs have them
     target_link_libraries(${target} PRIVATE fast_linker)
   endif()

@@ -16,7 +16,7 @@ foreach(program IN ITEMS echo_server echo_client echo_server_fixed echo_client_f
   target_compile_options(${program} PRIVATE -O0)  # compiles faster
   if(program STREQUAL "echo_server")
     target_precompile_headers(${program} PRIVATE <boost/asio.hpp>)
-  else()
+  elseif(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     target_precompile_headers(${program} REUSE_FROM echo_server)
   endif()
 endforeach()

@@ -8,7 +8,7 @@ endfunction()
 function(compat_program target source)
   add_executable(${target} ${source})
   target_link_libraries(${target} PRIVATE compat_options ${ARGN})
-  target_precompile_headers(${target} REUSE_FROM compat_header)
+  piccolo_reuse_from(${target} compat_header)
 endfunction()
 
 # A test of real members. Their ports are part of the samples, so only one such test runs at a time.
