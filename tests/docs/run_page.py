@@ -102,9 +102,10 @@ class Reader:
 
     def read(self, page):
         """Returns the number of checked blocks."""
+        toolchain = ":".join(str(Path(shutil.which(name)).parent) for name in ("g++", "cmake"))
         inherited = ("CXX", "CXXFLAGS", "CMAKE_GENERATOR", "TMPDIR")
         environment = {name: os.environ[name] for name in inherited if name in os.environ} | {
-            "PATH": f"{self.prefix}/bin:{Path(shutil.which('g++')).parent}:{Path(shutil.which('cmake')).parent}:/usr/bin:/bin:/usr/sbin:"
+            "PATH": f"{self.prefix}/bin:{toolchain}:/usr/bin:/bin:/usr/sbin:"
                     f"{Path(shutil.which('micromamba') or '/bin/micromamba').parent}",
             "CMAKE_PREFIX_PATH": f"{self.prefix}:{os.environ.get('CMAKE_PREFIX_PATH', '')}",
             "HOME": str(self.home),
