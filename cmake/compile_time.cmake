@@ -1,6 +1,6 @@
 # Shortens the build: one precompiled header for all components, and little optimisation for code whose speed does not matter.
 
-# Lets a target use the precompiled header of another. CMake would warn of that if they are turned off.
+# Lets a target use the precompiled header of another, unless precompiled headers are turned off. CMake would then warn.
 function(piccolo_reuse_from target owner)
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
     target_precompile_headers(${target} REUSE_FROM ${owner})
