@@ -23,7 +23,7 @@ endforeach()
 foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
     proof schedules processes start_order service_checks follow defaults inputs bundle regression recreate compose cache requests
     attempts controls date log_lines compose_setup secrets full_disk starts operations log_checks everyday no_tables promises families
-    paced sweep evidence exits lost_hosts suites suite_reports checks_campaigns processes_campaigns coverage)
+    paced sweep evidence exits lost_hosts suites suite_reports rspec checks_campaigns processes_campaigns coverage)
   add_test(NAME "run:${name}"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
   set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
@@ -46,7 +46,8 @@ foreach(program checkpoint_subject debug_server debug_server_without_pie)
 endforeach()
 
 piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp junit_test.cpp
-  report_texts_test.cpp sweep_parts_test.cpp bundle_index_test.cpp compose_reader_test.cpp ../images/image_parsers_test.cpp ../images/any_image.cpp
+  report_texts_test.cpp rspec_report_test.cpp sweep_parts_test.cpp bundle_index_test.cpp compose_reader_test.cpp
+  ../images/image_parsers_test.cpp ../images/any_image.cpp
   LIBRARIES piccolo::bundle piccolo::compose)
 target_compile_definitions(run_tests PRIVATE PICCOLO_COMPOSE_SAMPLE="${CMAKE_CURRENT_SOURCE_DIR}/compose_corpus/shop"
   PICCOLO_JUNIT_SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}/junit_samples")

@@ -61,6 +61,7 @@ TestCases::TestCases(sim::Simulation& simulation, const HealthFacts& facts)
     if (client.keys->outages)
       simulation.facts().hosts_of_tests.insert(simulation.world().process_host(client.run));
     if (client.keys->results.empty()) continue;
+    rspec_reports_.try_emplace(client.run);
     simulation.require_in_some_run(
         fmt::format(
             "{} of {} never had a test case that ran; check which tests its command selects",
@@ -70,6 +71,15 @@ TestCases::TestCases(sim::Simulation& simulation, const HealthFacts& facts)
   simulation.facts().destroyed_messages = [this] {
     return destroyed_messages(simulation_.world(), facts_);
   };
+  if (!rspec_reports_.empty()) simulation.world().add_observer(*this);
+}
+
+void TestCases::program_started(ProcessId process) {
+  if (rspec_reports_.contains(process)) rspec_reports_.at(process) = {};
+}
+
+void TestCases::program_printed(ProcessId process, std::string_view line) {
+  if (rspec_reports_.contains(process)) rspec_reports_.at(process).printed(line);
 }
 
 // A pipe such as `| tee log` can hide the exit code of the runner.
@@ -89,7 +99,9 @@ std::vector<FailedCase> TestCases::read_cases(const RunProcesses::Client& client
 
 // A file that cannot be read must not hide a wrong answer in another one.
 bool TestCases::judge(const RunProcesses::Client& client, int code) {
-  const PassResults results = std::exchange(results_[client.run], {});
+  PassResults results = std::exchange(results_[client.run], {});
+  if (rspec_reports_.contains(client.run))
+    rspec_reports_.at(client.run).reveal_errors(results.cases);
   note_classes(results.cases);
   const bool has_failed = judge_cases(client, results, read_cases(client, results, code));
   const auto& problem = results.broken || code != 0 ? results.broken : results.missing;
@@ -269,6 +281,11 @@ void TestCases::explain(const RunProcesses::Client& client, std::span<const Fail
     add(fmt::format("`{}` failed in the same pass: {}", shown_name(each), short_message(each)));
   if (others.size() > others_shown)
     add(fmt::format("{} more cases failed in the same pass", others.size() - others_shown));
+  if (failed.front().source != nullptr && hides_rspec_errors(*failed.front().source)) {
+    add("RSpec's JUnit file does not say which errors this case had, and they may be outages; add "
+        "`--format progress`, so that Piccolo can read them in the output");
+    return;
+  }
   add("the message is none of the `outages`; before you add a pattern, make sure that the test "
       "checks the status of each request");
   if (!name.empty()) suggest_known(failed.front());

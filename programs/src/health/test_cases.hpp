@@ -12,11 +12,12 @@
 #include "known_cases.hpp"
 #include "output/failed_cases.hpp"
 #include "output/result_files.hpp"
+#include "output/rspec_report.hpp"
 #include "suite_passes.hpp"
 
 namespace piccolo::programs {
 
-class TestCases {
+class TestCases final : public Observer {
  public:
   // The arguments must outlive this.
   TestCases(sim::Simulation& simulation, const HealthFacts& facts);
@@ -32,6 +33,9 @@ class TestCases {
   SuitePasses& passes() noexcept { return passes_; }
 
  private:
+  void program_started(ProcessId process) override;
+  void program_printed(ProcessId process, std::string_view line) override;
+
   std::vector<FailedCase> read_cases(const RunProcesses::Client& client, const PassResults& results,
                                      int code);
   // Returns whether that has failed the seed, or is a known failure.
@@ -60,8 +64,9 @@ class TestCases {
   KnownCases known_{simulation_};
   std::map<std::string, std::set<std::string>> classes_;  // of each case name, in all suites
   std::map<ProcessId, PassResults> results_;
-  std::map<std::string, std::uint64_t> cases_;  // that have run, by section
-  std::set<std::string> cut_outputs_;           // the sections that have got that warning
+  std::map<ProcessId, RspecReport> rspec_reports_;  // of the current pass of each suite
+  std::map<std::string, std::uint64_t> cases_;      // that have run, by section
+  std::set<std::string> cut_outputs_;               // the sections that have got that warning
 };
 
 }  // namespace piccolo::programs

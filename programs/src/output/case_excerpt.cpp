@@ -6,9 +6,9 @@
 #include <span>
 
 #include "checks/fail_line.hpp"
-#include "cut_messages.hpp"
 #include "message_lines.hpp"
 #include "piccolo/sim/detail/error_words.hpp"
+#include "ruby_messages.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {

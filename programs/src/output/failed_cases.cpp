@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "checks/fail_line.hpp"
-#include "cut_messages.hpp"
 #include "message_lines.hpp"
 #include "piccolo/config/pattern.hpp"
 #include "printed_failures.hpp"
 #include "python_tracebacks.hpp"
+#include "ruby_messages.hpp"
 #include "secrets/secret_texts.hpp"
 #include "trace/traffic/words.hpp"
 
@@ -270,13 +270,18 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
                              std::ranges::count(messages, last, &Message::text) == 0;
     const bool is_cut = has_cut_output(each);
     const std::optional<std::string> whole = completed_message(each.message, body);
+    const std::optional<std::string> ruby = whole ? whole : message_of_rspec(each.body);
     for (Message& message : messages) {
       FailedCase& failed = cases.emplace_back(
           FailedCase{each.name, std::move(message.text), each.class_name, &each,
                      is_replaced ? std::optional(last) : std::nullopt, message.is_certain});
       failed.has_cut_output = is_cut;
-      if (whole && failed.message == last) {
-        failed.summary = std::exchange(failed.message, with_type(each, *whole));
+      if (ruby && failed.message == last) {
+        failed.summary = std::exchange(failed.message, with_type(each, *ruby));
+        failed.is_completed = whole.has_value();
+      }
+      if (!each.wrapper.empty()) {
+        failed.summary = each.wrapper;
         failed.is_completed = true;
       }
     }

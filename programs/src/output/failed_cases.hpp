@@ -21,7 +21,7 @@ struct FailedCase {
   // The runner's own summary, if `message` replaces it. Patterns of `known` can match both.
   std::optional<std::string> summary = {};
   bool is_certain = true;  // as in `Message`
-  // True if `summary` is this same message, as the runner has cut it. Then `outages` can match
+  // True if `summary` is all that the runner has recorded as this message. Then `outages` can match
   // both, too.
   bool is_completed = false;
   bool has_cut_output = false;  // CTest has removed a part of it, so there may be more failures

@@ -23,6 +23,8 @@ struct JunitFile {
     // What its case has printed. The failures of a case share it, and it is null outside of one.
     std::shared_ptr<const std::string> output = nullptr;
     bool is_of_ctest = false;  // then only `output` says what went wrong
+    // If only the runner's output has this failure, the name that the file had in its place.
+    std::string wrapper = {};
   };
 
   struct Case {
