@@ -16,6 +16,8 @@
 namespace piccolo::programs {
 namespace {
 
+using std::string_literals::operator""s;
+
 struct MadePass {
   std::vector<SuiteRequest> requests;
   SuitePasses::Results results;
@@ -25,32 +27,59 @@ std::string letters_of(std::uint64_t number) {
   return {static_cast<char>('a' + number / 26), static_cast<char>('a' + number % 26)};
 }
 
+void add_request(MadePass& to, const std::string& text, ConnectionId connection,
+                 std::uint32_t position) {
+  const auto number = static_cast<std::uint32_t>(to.requests.size());
+  const TimePoint now(number * round_trip);
+  to.requests.push_back({number,
+                         1,
+                         {1, 0},
+                         connection,
+                         position,
+                         now,
+                         marks_of_request({1, 0}, text, 1),
+                         true,
+                         number + 1,
+                         number + 1,
+                         now + round_trip / 2});
+}
+
+void add_case(MadePass& to, const std::string& name, std::size_t first_request) {
+  const TimeSpan span{to.requests[first_request].at, to.requests.back().at + round_trip};
+  to.results.cases.push_back({{}, {}, name, span});
+  to.results.error = std::chrono::milliseconds(1);
+}
+
 // Each case begins with the same fixture, and then sends a few requests with a key of its own.
 MadePass make_pass(Draws& draws) {
   MadePass made;
-  made.results.error = std::chrono::milliseconds(1);
-  TimePoint now;
-  const auto send = [&](const std::string& text) {
-    const auto number = static_cast<std::uint32_t>(made.requests.size());
-    made.requests.push_back({number,
-                             1,
-                             {1, 0},
-                             1,
-                             number,
-                             now,
-                             marks_of_request({1, 0}, text, 1),
-                             true,
-                             number + 1,
-                             number + 1,
-                             now + round_trip / 2});
-    now += round_trip;
+  const auto send = [&made](const std::string& text) {
+    add_request(made, text, 1, static_cast<std::uint32_t>(made.requests.size()));
   };
   for (std::uint64_t each = 0, cases = draws.between(2, 30); each < cases; ++each) {
-    const TimePoint began = now;
+    const std::size_t first = made.requests.size();
     send("FLUSHDB");
     for (std::uint64_t at = 0, own = draws.between(1, 6); at < own; ++at)
       send("COMMAND" + letters_of(at) + " " + letters_of(each));
-    made.results.cases.push_back({{}, {}, letters_of(each), TimeSpan{began, now}});
+    add_case(made, letters_of(each), first);
+  }
+  return made;
+}
+
+// Each case connects, and runs the same transactions. Only its last request is its own.
+MadePass make_pass_of_similar_cases(std::uint32_t transactions) {
+  MadePass made;
+  for (ConnectionId each = 1; each <= 8; ++each) {
+    const std::size_t first = made.requests.size();
+    const auto send = [&](const std::string& text) {
+      add_request(made, text, each, static_cast<std::uint32_t>(made.requests.size() - first));
+    };
+    send("SELECT 1");
+    for (std::uint32_t at = 0; at < transactions; ++at) {
+      for (const std::string& text : {"MULTI"s, "SADD " + letters_of(at), "EXEC"s}) send(text);
+    }
+    send("GET " + letters_of(each));
+    add_case(made, letters_of(each), first);
   }
   return made;
 }
@@ -110,7 +139,7 @@ TEST_CASE("sweep: the alignment names each request that was hit, after aborts an
     const MadePass pass = make_pass(draws);
     const SuiteSweep sweep = sweep_of(pass);
     PassReader reader(sweep);
-    PassFollower follower(sweep);
+    PassFollower follower(sweep, {});
     std::vector<PassFollower::Index> hit;
     const auto send = [&](std::uint32_t index) {
       SuiteRequest request = pass.requests[index];
@@ -133,6 +162,54 @@ TEST_CASE("sweep: the alignment names each request that was hit, after aborts an
     CAPTURE(seed);
     REQUIRE(sweep.has_edges);
     REQUIRE(follower.outcome().hits == hit);
+  }
+}
+
+// A fault hits this request of the second case, and the client reconnects and repeats the whole
+// transaction. Returns how many later requests of that case are guessed wrongly. Each of those
+// could get the fault that is meant for the next case.
+int wrong_guesses_after_retry(std::uint32_t request_of_case, PassFollower::Reactions earlier) {
+  const MadePass pass = make_pass_of_similar_cases(10);
+  const SuiteSweep sweep = sweep_of(pass);
+  const SuiteSweep::Part& part = sweep.parts.at(1);
+  const std::uint32_t target = part.first + request_of_case;
+  const std::uint32_t transaction = target - (request_of_case - 1) % 3;
+  PassReader reader(sweep);
+  PassFollower follower(sweep, earlier);
+  const auto marks_of = [&](std::uint32_t index, bool has_reconnected) {
+    SuiteRequest request = pass.requests[index];
+    if (has_reconnected) request.connection = 100;
+    reader.read(request);
+    return request.marks;
+  };
+  // The first fault of a pass is a special case, so the first case has one too.
+  for (std::uint32_t index = 0; index <= target; ++index) {
+    follower.follow(marks_of(index, false));
+    if (index + 1 == part.first || index == target) follower.add_fault();
+  }
+  for (std::uint32_t index = target + 1; index < transaction + 3; ++index)
+    follower.follow_rest_of_pipeline(marks_of(index, false));
+  follower.follow(marks_of(part.first, true));
+  int wrong = 0;
+  for (std::uint32_t index = transaction; index < part.end; ++index) {
+    const PassFollower::Index guess = follower.follow(marks_of(index, true));
+    wrong += index >= transaction + 3 && guess != index ? 1 : 0;
+  }
+  return wrong;
+}
+
+// The `MULTI` after the retry also fits the next case, but the request that follows it does not.
+TEST_CASE("sweep: a retry in the middle of a case is soon told from the next case") {
+  for (std::uint32_t request = 7; request <= 30; ++request) {
+    CAPTURE(request);
+    CHECK(wrong_guesses_after_retry(request, {}) <= 1);
+  }
+}
+
+TEST_CASE("sweep: no retry is taken for the next case once the suite has retried a few times") {
+  for (std::uint32_t request = 1; request <= 30; ++request) {
+    CAPTURE(request);
+    CHECK(wrong_guesses_after_retry(request, {.faults = 8, .given_up = 0}) == 0);
   }
 }
 

@@ -16,15 +16,18 @@ constexpr struct {
   int extra = 5, extra_after_fault = 4, retry = 1, reconnect = 1, handshake = 3;
   int begins_again = 3, lost_place = 10;
   int goes_on = 1, clean_up = 2, skip = 3;
-  int skipped_case = 2, skipped_cases_max = 8, middle_of_case = 2;
-  int hopeless = 30;  // more than the best path
+  int skipped_case = 2, skipped_cases_max = 8, middle_of_case = 2, long_skip = 2;
+  int unusual_giving_up = 6;  // only for a guess
+  int hopeless = 30;          // more than the best path
 } alignment_costs;
 
 constexpr std::uint32_t skips_remembered = 16;  // concurrent requests can change their order
+constexpr std::uint32_t short_skip_max = 3;     // requests of the case that a jump leads to
 
 }  // namespace
 
-PassFollower::PassFollower(const SuiteSweep& sweep) : sweep_(&sweep) {
+PassFollower::PassFollower(const SuiteSweep& sweep, Reactions earlier)
+    : sweep_(&sweep), earlier_(earlier) {
   for (std::uint32_t index = 0; index < sweep.ordered; ++index) {
     const RequestMarks& marks = sweep.requests[index].marks;
     for (const std::uint64_t each : {marks.kind, marks.shape, marks.text}) {
@@ -60,9 +63,10 @@ int PassFollower::cost_of_jump(const Path& path, std::uint32_t to) const {
   const std::uint32_t from = sweep_->requests[std::max(path.next, path.disturbed_until)].part;
   const int far = static_cast<int>(std::min<std::uint32_t>(
       (part - from) * static_cast<std::uint32_t>(costs.skipped_case), costs.skipped_cases_max));
-  const bool is_first = sweep_->parts[part].first == to;
-  if (path.is_disturbed()) return far + (is_first ? 0 : costs.middle_of_case);
-  return costs.skip + far + (is_first || part == from ? 0 : costs.middle_of_case);
+  const std::uint32_t first = sweep_->parts[part].first;
+  const int deep = to - std::max(first, path.next) > short_skip_max ? costs.long_skip : 0;
+  if (path.is_disturbed()) return far + deep + (to == first ? 0 : costs.middle_of_case);
+  return costs.skip + far + deep + (to == first || part == from ? 0 : costs.middle_of_case);
 }
 
 // The next few that look alike, both from here and from the beginning of the next case.
@@ -99,6 +103,8 @@ void PassFollower::extend(const Path& path, const RequestMarks& marks,
     Path& made = match(request, cost_of_jump(path, request));
     const std::uint32_t distance = request - path.next;
     made.next = request + 1;
+    if (awaits_retry_ && path.is_disturbed() && (distance > 0 || request >= path.disturbed_until))
+      ++made.given_up;
     // A fault explains what it has skipped, so that will not come later.
     made.skipped = distance >= skips_remembered || (distance > 0 && path.is_disturbed())
                        ? 0
@@ -122,7 +128,8 @@ void PassFollower::extend_backwards(const Path& path, const RequestMarks& marks,
                                     std::vector<Path>& to) const {
   const auto go_back = [&](std::uint32_t request, int cost) -> Path& {
     return to.emplace_back(Path{request + 1, path.cost + cost + cost_of_difference(marks, request),
-                                request, 0, path.disturbed_until, false, path.matched, path.hits});
+                                request, 0, path.disturbed_until, false, path.matched, path.hits,
+                                path.given_up});
   };
   const auto of_text = places_.find(marks.text);
   const auto places = of_text != places_.end() ? of_text : places_.find(marks.shape);
@@ -132,7 +139,8 @@ void PassFollower::extend_backwards(const Path& path, const RequestMarks& marks,
   const std::uint32_t request = *std::prev(later);
   const SuiteSweep::Part& part = sweep_->parts[sweep_->requests[request].part];
   if (path.is_at_fault && part.end == path.disturbed_until && request + 1 < path.next) {
-    go_back(request, alignment_costs.begins_again);
+    const bool is_retry = marks.text == hit_text_;
+    go_back(request, is_retry ? alignment_costs.retry : alignment_costs.begins_again);
   } else if (places == of_text && places->second.size() == 1 && part.end < path.next) {
     std::vector<Index> hits = *path.hits;
     std::ranges::replace_if(hits, [&part](Index each) { return each >= part.first; }, Index());
@@ -170,7 +178,25 @@ PassFollower::Index PassFollower::follow(const RequestMarks& marks) {
     if (same != paths_.end() && same->cost == each.cost) keep_agreed_hits(*same, each);
     if (same == paths_.end() && paths_.size() < paths_max) paths_.push_back(std::move(each));
   }
-  return paths_.front().latest;
+  awaits_retry_ &= marks.text != hit_text_;
+  return best_guess();
+}
+
+PassFollower::Reactions PassFollower::reactions_on(const Path& path) const {
+  return {earlier_.faults + static_cast<std::uint32_t>(path.hits->size()),
+          earlier_.given_up + path.given_up};
+}
+
+// If cases begin alike, a client that reconnects and retries looks like the beginning of the next
+// case, sometimes for hundreds of requests. The fault for that case would then be a second one in
+// this case. So if the suite usually retries, the guess expects it to do so again.
+PassFollower::Index PassFollower::best_guess() const {
+  const Reactions seen = reactions_on(paths_.front());
+  if (2 * (seen.given_up + 1) >= seen.faults) return paths_.front().latest;
+  const auto expected_cost = [](const Path& each) {
+    return each.cost + alignment_costs.unusual_giving_up * static_cast<int>(each.given_up);
+  };
+  return std::ranges::min_element(paths_, {}, expected_cost)->latest;
 }
 
 PassFollower::Index PassFollower::follow_rest_of_pipeline(const RequestMarks& marks) {
@@ -191,11 +217,11 @@ void PassFollower::disturb_paths() {
   }
 }
 
-// Until its first fault, a pass does what the measured one did. If one explanation has found all of
-// those requests, it is better evidence than whatever the client does after the fault. If it has
-// skipped any, this could be an extra request that resembles a later one, so its text must be
-// equal.
-bool PassFollower::is_certain() const {
+// Until its first fault, a pass usually does what the measured one did. If one explanation has
+// found all of those requests, it is better evidence than whatever the client does after the fault.
+// If it has skipped any, this could be an extra request that resembles a later one, so its text
+// must be equal.
+bool PassFollower::is_first_hit_clear() const {
   const Path& best = paths_.front();
   return best.hits->empty() && best.latest && best.matched == requests_ &&
          cost_of_difference(latest_, *best.latest) < alignment_costs.other_text &&
@@ -204,8 +230,9 @@ bool PassFollower::is_certain() const {
 }
 
 void PassFollower::add_fault() {
-  if (is_certain()) paths_.resize(1);
+  if (is_first_hit_clear()) paths_.resize(1);
   hit_text_ = latest_.text;
+  awaits_retry_ = true;
   for (Path& each : paths_) {
     std::vector<Index> hits = *each.hits;
     hits.push_back(each.latest);
@@ -224,7 +251,8 @@ PassFollower::Outcome PassFollower::outcome() const {
   for (const Path& each : paths_) {
     if (total(each) == total(best)) keep_agreed_hits(best, each);
   }
-  return {*best.hits, best.next == 0 ? Index() : Index(best.next - 1), best.matched};
+  return {*best.hits, best.next == 0 ? Index() : Index(best.next - 1), best.matched,
+          reactions_on(best)};
 }
 
 }  // namespace piccolo::programs

@@ -115,7 +115,7 @@ bool SweepSurvey::keeps_order(const Suite& suite, const Pass& later) {
   if (!later.has_passed) return true;  // its requests say nothing
   const SuiteSweep sweep = sweep_of(suite, false);
   PassReader reader(sweep);
-  PassFollower follower(sweep);
+  PassFollower follower(sweep, {});
   std::uint32_t ordered = 0;
   for (SuiteRequest each : later.requests) {
     if (reader.read(each) != PassReader::Place::ordered) continue;

@@ -85,7 +85,8 @@ void Sweeper::program_started(ProcessId process) {
   suite.pass.reset();
   take_turn(suite);
   if (!suite.targets || suite.is_done() || simulation_.healed()) return;
-  suite.pass = {suite.targets->begin_pass(), PassReader(*suite.sweep), PassFollower(*suite.sweep)};
+  suite.pass = {suite.targets->begin_pass(), PassReader(*suite.sweep),
+                PassFollower(*suite.sweep, suite.reactions)};
 }
 
 Sweeper::Suite* Sweeper::running(ProcessId process) {
@@ -232,6 +233,7 @@ void Sweeper::program_exited(ProcessId process, int /*code*/) {
   const SuiteSweep& sweep = *suite->sweep;
   SeedTargets& targets = suite->targets.value();
   const PassFollower::Outcome outcome = suite->pass.value().follower.outcome();
+  suite->reactions = outcome.reactions;
   const std::vector<Target> hits = real_hits(*suite, outcome);
   for (const Target each : hits) {
     const SuiteSweep::Request& request = sweep.requests[each.request];

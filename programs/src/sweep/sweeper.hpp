@@ -50,6 +50,7 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
     std::optional<SeedTargets> targets = {};
     std::optional<Pass> pass = {};
     std::uint32_t passes = 0;
+    PassFollower::Reactions reactions = {};  // in those passes
 
     bool is_done() const { return targets && (targets->empty() || passes >= sweep->passes_max); }
   };
