@@ -62,6 +62,13 @@ class Hits(SweepTest):
         self.assertLessEqual({(case, (number + 2) // 3, step) for case, number, step in claimed}, lost)
         self.assertGreaterEqual(len(claimed), 4)
 
+    def test_one_round_is_enough_for_similar_cases_whether_they_retry_or_not(self):
+        for cases in (["alike"] * 6, ["alike", "alike", "impatient"] * 2):
+            with self.subTest(cases):
+                self.describe("fixture retries fixed-keys", cases)
+                sweep = self.finish()
+                self.assertEqual(sweep["seeds"], sweep["seeds_per_round"])
+
     def test_an_extra_request_does_not_count_for_a_later_one(self):
         self.describe("retries fixed-keys", ["drifting"])
         claimed, lost = self.claimed_and_lost("1")

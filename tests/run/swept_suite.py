@@ -65,7 +65,7 @@ class Client:
         try:
             return self.try_once(words)
         except OSError:
-            if "retries" not in TRAITS:
+            if "retries" not in TRAITS or self.case.startswith("impatient"):
                 raise
         return self.try_once(words)
 
@@ -96,6 +96,19 @@ def pipelined(client, key):
     for number in "123":
         client.ask("transaction", "SET", "shared", number)
     client.ask("STRLEN", key)
+
+
+def alike(client, key):
+    """It has its own connection, and only its last request tells it from other cases."""
+    client.link = None
+    for command in ("STRLEN", "LLEN", "HLEN", "SCARD", "ZCARD", "EXISTS"):
+        client.ask(command, "shared")
+    client.ask("TTL", key)
+
+
+def impatient(client, key):
+    """The same, but it never retries."""
+    alike(client, key)
 
 
 def drifting(client, key):

@@ -192,7 +192,7 @@ PassFollower::Reactions PassFollower::reactions_on(const Path& path) const {
 // this case. So if the suite usually retries, the guess expects it to do so again.
 PassFollower::Index PassFollower::best_guess() const {
   const Reactions seen = reactions_on(paths_.front());
-  if (2 * (seen.given_up + 1) >= seen.faults) return paths_.front().latest;
+  if (2 * (seen.given_up + 1) >= seen.faults) return plain_guess();
   const auto expected_cost = [](const Path& each) {
     return each.cost + alignment_costs.unusual_giving_up * static_cast<int>(each.given_up);
   };

@@ -44,6 +44,8 @@ class PassFollower {
   // The same for a request that follows the latest fault on its connection, before the caller has
   // read anything. The caller cannot have noticed that fault yet.
   Index follow_rest_of_pipeline(const RequestMarks& marks);
+  // The guess for the latest request that does not expect the suite to retry.
+  Index plain_guess() const { return paths_.front().latest; }
   // A fault hits the latest request.
   void add_fault();
   Outcome outcome() const;

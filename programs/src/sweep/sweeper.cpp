@@ -99,6 +99,8 @@ std::optional<Sweeper::Target> Sweeper::take_target(Suite& suite, const RequestM
   std::vector<Target>& aimed = suite.pass.value().aimed;
   const auto is_meant = [&](Target each) {
     const RequestMarks& own = suite.sweep->requests[each.request].marks;
+    if (is_ordered && suite.overlooked.contains(suite.sweep->requests[each.request].part))
+      return suite.pass->follower.plain_guess() == each.request;
     if (is_ordered || each.request < suite.sweep->ordered) return found == each.request;
     return own.shape != 0 ? own.shape == marks.shape : own.kind == marks.kind;
   };
@@ -234,6 +236,9 @@ void Sweeper::program_exited(ProcessId process, int /*code*/) {
   SeedTargets& targets = suite->targets.value();
   const PassFollower::Outcome outcome = suite->pass.value().follower.outcome();
   suite->reactions = outcome.reactions;
+  for (const Target each : suite->pass.value().aimed) {
+    if (each.request <= outcome.last) suite->overlooked.insert(sweep.requests[each.request].part);
+  }
   const std::vector<Target> hits = real_hits(*suite, outcome);
   for (const Target each : hits) {
     const SuiteSweep::Request& request = sweep.requests[each.request];

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,9 @@ class Sweeper final : public Observer, SuiteRequests::Listener {
     std::optional<Pass> pass = {};
     std::uint32_t passes = 0;
     PassFollower::Reactions reactions = {};  // in those passes
+    // The parts in which one of those passes has not recognised its target. The case before such a
+    // part may give up although others retry.
+    std::set<std::uint32_t> overlooked = {};
 
     bool is_done() const { return targets && (targets->empty() || passes >= sweep->passes_max); }
   };
