@@ -1,5 +1,7 @@
 """The messages of the real RSpec, whose JUnit file lacks the errors of an example that has several."""
 
+import re
+
 from suites_test import ONE, OUTAGE, SuiteTest
 from support import main
 
@@ -23,28 +25,58 @@ OUTAGES = """describe "a store" do
   after { call }
   it("fails with its hook") { call }
   it("fails with its hook") { expect { call }.not_to raise_error }
+  it "has an empty line" do
+    expect do
+      answer
+
+      call
+    end.not_to raise_error
+  end
   it "aggregates" do
     aggregate_failures("3 and 4") { 2.times { expect { call }.not_to raise_error } }
   end
 end
 """
 # The source code of each wrong answer matches an outage.
-WRONG_ANSWERS = """describe "a store" do
-  after { call }
+WRONG_ANSWERS = """ENTRIES = {7 => []}
+examples = proc do
   it("counts") { expect(answer).to eq 7 unless DownError.nil? }
   it "has long lines" do
     expect(answer).to eq(
       DownError && 7
     )
   end
+  it "has an empty line" do
+    expect do
+      total = answer
+
+      raise "counted twice" if total != 7
+    rescue DownError
+      nil
+    end.not_to raise_error
+  end
+  it "quotes an error" do
+    expect do
+      ENTRIES[answer].push(DownError)
+    end.not_to raise_error
+  end
+  it "cleans up" do
+    expect(answer).to eq 7
+  ensure
+    call
+  end
+  it "adds a log" do |example|
+    example.metadata[:extra_failure_lines] = ["  retried after DownError", "Log:", "  DownError"]
+    expect(answer).to eq 7
+  end
   it("aggregates") { aggregate_failures { expect { call }.not_to raise_error; expect(answer).to eq(DownError && 7) } }
   it("repeats its name") { call }
   it("repeats its name") { expect(answer).to eq 7 }
-end
-describe "a client" do
-  it("gets nil") { {7 => [DownError]}[answer].first }
+  it("gets nil") { ENTRIES[answer].push(DownError) }
   it("misspells") { DawnError if answer == 14 }
 end
+describe("alone", &examples)
+describe("with a hook") { after { call }; instance_eval(&examples) }
 """
 
 
@@ -60,12 +92,16 @@ class Messages(SuiteTest):
     def test_an_outage_hides_no_wrong_answer(self):
         result = self.result(1, self.run_rspec(WRONG_ANSWERS))
         failed = {each["name"]: each["message"] for each in result["cases"] if each["failed_seeds"]}
-        self.assertEqual(set(failed), {"a store counts", "a store has long lines", "a store aggregates", "a store repeats its name",
-                                       "a client gets nil", "a client misspells"})
-        self.assertEqual(failed["a store counts"], "expected: 7 got: 14 (compared using ==)")
+        self.assertEqual(set(failed), {f"{group} {name}" for group in ("alone", "with a hook")
+                                       for name in re.findall(r'it[ (]"(.*?)"', WRONG_ANSWERS)})
+        self.assertEqual(failed["with a hook counts"], "expected: 7 got: 14 (compared using ==)")
+
+    def test_an_expectation_that_the_test_has_rescued_is_only_a_warning(self):
+        examples = 'describe("a store") { it("waits") { begin; expect(answer).to eq 7; rescue Exception; call; end } }'
+        self.expect(0, self.run_rspec(examples), "also reported a message that is none of the `outages`: expected: 7 got: 14")
 
     def test_without_the_report_the_seed_fails_and_names_the_cure(self):
-        self.expect(1, self.run_rspec(OUTAGES, options=""), WRAPPER, "add `--format progress`")
+        self.expect(1, self.run_rspec(OUTAGES, options=""), WRAPPER, "pass `--format progress`")
 
     def test_patterns_for_the_name_of_the_wrapper_still_match(self):
         examples = 'describe("a store") { after { call }; it("counts") { expect(answer).to eq 7 } }'

@@ -282,8 +282,8 @@ void TestCases::explain(const RunProcesses::Client& client, std::span<const Fail
   if (others.size() > others_shown)
     add(fmt::format("{} more cases failed in the same pass", others.size() - others_shown));
   if (failed.front().source != nullptr && hides_rspec_errors(*failed.front().source)) {
-    add("RSpec's JUnit file does not say which errors this case had, and they may be outages; add "
-        "`--format progress`, so that Piccolo can read them in the output");
+    add("this case had several errors, which may be outages, but they are only in RSpec's printed "
+        "report; pass `--format progress`, and neither redirect nor shorten that output");
     return;
   }
   add("the message is none of the `outages`; before you add a pattern, make sure that the test "

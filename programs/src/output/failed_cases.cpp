@@ -241,6 +241,7 @@ Messages failures_in(const JunitFile::Failure& failure, const TextLines& body,
     entries.pop_back();
     for (std::string& entry : entries) add_entry_of_go(std::move(entry), messages);
   }
+  if (auto expectation = replaced_expectation(body)) messages.push_back(std::move(*expectation));
   std::ranges::move(python_failures(body, last), std::back_inserter(messages));
   add_suppressed_assertions(body, messages);
   return messages;
@@ -270,7 +271,8 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
                              std::ranges::count(messages, last, &Message::text) == 0;
     const bool is_cut = has_cut_output(each);
     const std::optional<std::string> whole = completed_message(each.message, body);
-    const std::optional<std::string> ruby = whole ? whole : message_of_rspec(each.body);
+    const std::optional<std::string> ruby =
+        whole ? whole : message_of_rspec(each.message, each.body);
     for (Message& message : messages) {
       FailedCase& failed = cases.emplace_back(
           FailedCase{each.name, std::move(message.text), each.class_name, &each,

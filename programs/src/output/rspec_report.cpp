@@ -83,9 +83,9 @@ std::optional<JunitFile::Failure> failure_of_entry(const ReportEntry& entry,
   JunitFile::Failure made = wrapper;
   made.wrapper = wrapper.type;
   made.body = entry.heading;
-  for (const std::string_view line : entry.content) {
-    const std::size_t removed = std::min({entry.indent, indent_of_report_line(line), line.size()});
-    made.body.append("\n").append(line.substr(removed));
+  for (std::string_view line : entry.content) {
+    line.remove_prefix(std::min({entry.indent, indent_of_report_line(line), line.size()}));
+    made.body.append("\n").append(line.substr(line.starts_with("# ") ? 2 : 0));
   }
   const std::optional<RspecError> error = rspec_error_in(made.body);
   if (!error) return std::nullopt;

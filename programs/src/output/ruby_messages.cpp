@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "checks/fail_line.hpp"
 
@@ -11,9 +12,11 @@ namespace {
 // Ruby adds two things to the message of a NameError or TypeError: the line of source code with
 // carets under it, and names that are spelled similarly. Both can look like an outage.
 constexpr std::string_view spelling_advice = "Did you mean?";
+constexpr std::string_view rspec_heading = "Failure/Error:";
 
+// If RSpec quotes the exception, its own text continues in the same line, with ">".
 bool is_line_of_carets(std::string_view line) {
-  line = without_blanks(line);
+  line = without_blanks(line.substr(0, line.find('>')));
   return !line.empty() && line.find_first_not_of('^') == std::string_view::npos;
 }
 
@@ -48,6 +51,40 @@ std::string without_source_code(std::span<const std::string_view> message) {
   return as_message(lines);
 }
 
+bool is_blank_line(std::string_view line) { return without_blanks(line).empty(); }
+bool is_unindented(std::string_view line) { return !line.empty() && !begins_with_blank(line); }
+bool names_ruby_class(std::string_view line) {
+  return line.ends_with(':') && (!line.contains(' ') || line == "(anonymous error class):");
+}
+
+// Empty lines separate the source code from the message, but both can have empty lines themselves.
+// The last paragraph is certainly no source code, and most messages begin with "expected".
+TextLines after_source_code(std::span<const std::string_view> lines) {
+  auto first = lines.end();
+  bool is_expectation = false;
+  for (auto line = lines.begin(); line != lines.end(); ++line) {
+    if (line == lines.begin() || !is_blank_line(*std::prev(line)) || is_blank_line(*line)) continue;
+    const std::string_view text = without_blanks(*line);
+    const bool begins_expectation = text.starts_with("expected") || text.starts_with("Expected");
+    if (begins_expectation || !is_expectation) first = line;
+    is_expectation |= begins_expectation;
+  }
+  return {first, lines.end()};
+}
+
+// A test can add `extra_failure_lines` between the message and the backtrace. RSpec puts empty
+// lines around them, whereas a message never ends with one.
+bool has_extra_lines(const TextLines& body) {
+  const auto backtrace = std::ranges::find_if(
+      body, [](std::string_view each) { return is_unindented(each) && is_ruby_frame(each); });
+  return backtrace != body.begin() && is_blank_line(*std::prev(backtrace));
+}
+
+TextLines first_paragraph(const TextLines& lines) {
+  const auto first = std::ranges::find_if_not(lines, is_blank_line);
+  return {first, std::find_if(first, lines.end(), is_blank_line)};
+}
+
 }  // namespace
 
 std::optional<std::string> completed_message(std::string_view message, const TextLines& body) {
@@ -66,32 +103,47 @@ std::optional<std::string> completed_message(std::string_view message, const Tex
 
 // The source code and the message are indented. The class and the backtrace are not.
 std::optional<RspecError> rspec_error_in(std::string_view body) {
-  constexpr std::string_view heading = "Failure/Error:";
-  if (!body.starts_with(heading)) return std::nullopt;
+  if (!body.starts_with(rspec_heading)) return std::nullopt;
   const TextLines lines = lines_in(body);
-  const auto is_unindented = [](auto each) { return !each.empty() && !begins_with_blank(each); };
-  auto first = lines.begin() + 1;
-  auto end = std::find_if(first, lines.end(), is_unindented);
-  std::string_view type;
-  if (end != lines.end() && end->ends_with(':')) {
-    type = end->substr(0, end->size() - 1);
-    first = end + 1;
-    end = std::find_if(first, lines.end(), is_unindented);
-  } else if (lines.front() == heading) {  // the source code has several lines
-    first = std::find_if(first, end, [](auto each) { return without_blanks(each).empty(); });
+  const bool has_long_source = lines.front() == rspec_heading;
+  const auto first = lines.begin() + 1;
+  const auto end = std::find_if(first, lines.end(), is_unindented);
+  RspecError error;
+  if (end != lines.end() && names_ruby_class(*end) &&
+      (has_long_source || std::all_of(first, end, is_blank_line))) {
+    error.type = end->substr(0, end->size() - 1);
+    error.message = {end + 1, std::find_if(end + 1, lines.end(), is_unindented)};
+  } else {
+    error.message = has_long_source ? after_source_code({first, end}) : TextLines(first, end);
   }
-  return RspecError{type, {first, end}};
+  if (has_extra_lines(lines)) error.message = first_paragraph(error.message);
+  return error;
 }
 
 // XML turns the line breaks of the `message` attribute into spaces, so only the body has the lines.
-std::optional<std::string> message_of_rspec(std::string_view body) {
+std::optional<std::string> message_of_rspec(std::string_view message, std::string_view body) {
   const std::optional<RspecError> error = rspec_error_in(body);
-  if (!error) return std::nullopt;
+  if (!error || as_message(error->message) != as_message({&message, 1})) return std::nullopt;
   const TextLines& lines = error->message;
-  std::string message =
+  std::string own =
       without_source_code({lines.begin(), std::ranges::find_if(lines, ends_message_of_rspec)});
-  if (message.empty() || message == as_message(lines)) return std::nullopt;
-  return message;
+  return own.empty() ? std::nullopt : std::optional(std::move(own));
+}
+
+// RSpec names the class of a cause unless it is its own. A `rescue` block may have dealt with the
+// expectation, and since Ruby 3.4, a backtrace does not show the kind of block.
+std::optional<Message> replaced_expectation(const TextLines& body) {
+  if (body.empty() || !body.front().starts_with(rspec_heading)) return std::nullopt;
+  const auto heading = std::ranges::find(body, "--- Caused by: ---");
+  if (heading == body.end()) return std::nullopt;
+  const auto end = std::find_if(heading + 1, body.end(), [](std::string_view each) {
+    return is_unindented(each) || is_ruby_frame(each);
+  });
+  if (end == heading + 1) return std::nullopt;
+  const bool is_in_ensure = std::any_of(body.begin(), heading, [](std::string_view each) {
+    return is_ruby_frame(each) && each.contains("`ensure in ");
+  });
+  return Message{without_source_code({heading + 1, end}), is_in_ensure};
 }
 
 bool is_ruby_frame(std::string_view line) noexcept {

@@ -26,8 +26,12 @@ struct RspecError {
 // The result points into `body`. It is nothing if RSpec has not written that.
 std::optional<RspecError> rspec_error_in(std::string_view body);
 
-// The message of that error as one line, if there was anything to leave out of it.
-std::optional<std::string> message_of_rspec(std::string_view body);
+// `message` without its additions. Returns nothing unless `body` is RSpec's, and repeats it.
+std::optional<std::string> message_of_rspec(std::string_view message, std::string_view body);
+
+// A failed expectation of RSpec that a later exception has replaced, as one of an `ensure` block
+// does. `body` has no empty lines.
+std::optional<Message> replaced_expectation(const TextLines& body);
 
 // Whether the line is a frame of a Ruby backtrace, such as "lib/store.rb:7:in `get'".
 bool is_ruby_frame(std::string_view line) noexcept;
