@@ -39,7 +39,7 @@ MadeReport make_rspec_report(Draws& draws) {
     std::string message = draws.chance(1, 2) ? "KeyError:" : "";
     if (!message.empty()) made.lines.push_back(indent + message);
     const std::string last = any_text();
-    made.lines.insert(made.lines.end(), {indent + "  text", indent + "  " + last,
+    made.lines.insert(made.lines.end(), {indent + "  text", fmt::format("{}  {}", indent, last),
                                          indent + "# ./refused_spec.rb:1:in `a'", ""});
     made.messages.push_back(message.append(message.empty() ? "text " : " text ").append(last));
   }
