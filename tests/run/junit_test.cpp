@@ -207,6 +207,21 @@ TEST_CASE("junit: a message that Minitest has cut is completed, without frames a
               "store_test.rb:9:in `test_b'"});
 }
 
+TEST_CASE("junit: Ruby's additions are also left out if an assertion quotes the exception") {
+  const auto completed = [](const std::string& first, const std::string& rest) {
+    const JunitFile file{
+        {}, {{"a", "B", "", first + "...", "\nFailure:\na(B) [b.rb:1]:\n" + first + '\n' + rest}}};
+    return failed_cases(file).at(0).message;
+  };
+  CHECK(completed("--- expected", "+[#<TypeError: nil\n+\n+  a.push(Refused)\n+   ^^^^^>]") ==
+        "--- expected +[#<TypeError: nil +");
+  CHECK(completed("--- expected", "+[#<NameError: Refuse\n+Did you mean?  Refused>]") ==
+        "--- expected +[#<NameError: Refuse");
+  CHECK(completed("failed with nil", "\n  a.push(Refused)\n   ^^^^^ in a thread") ==
+        "failed with nil");
+  CHECK(completed("--- expected", "+refused\n+^a") == "--- expected +refused +^a");
+}
+
 TEST_CASE("junit: other messages that end with dots stay as they are") {
   CHECK(messages_of("<failure message='waiting...'>waiting\nlog: refused</failure>") ==
         Texts{"waiting..."});

@@ -20,6 +20,13 @@ def answer
 rescue DownError
   14
 end
+def nested(depth, &block) = depth.zero? ? block.call : nested(depth - 1, &block)
+def DownError_guard = yield
+def transaction
+  yield
+ensure
+  call
+end
 """
 OUTAGES = """describe "a store" do
   after { call }
@@ -31,6 +38,18 @@ OUTAGES = """describe "a store" do
 
       call
     end.not_to raise_error
+  end
+  it "has a compound expectation" do
+    expect do
+      call
+      print "x"
+      raise ArgumentError
+    end.to raise_error(ArgumentError).and output("x").to_stdout
+  end
+  it("has no backtrace") { raise DownError, "no server", [] if answer != 7 }
+  it "has the outage in a diff" do
+    reply = answer == 7 ? "ok\\n" : "x\\n" * 200 + "DownError\\n" + "y\\n" * 200
+    expect(reply).to eq "ok\\n"
   end
   it "aggregates" do
     aggregate_failures("3 and 4") { 2.times { expect { call }.not_to raise_error } }
@@ -69,6 +88,33 @@ examples = proc do
     example.metadata[:extra_failure_lines] = ["  retried after DownError", "Log:", "  DownError"]
     expect(answer).to eq 7
   end
+  it "adds a log to long lines" do |example|
+    example.metadata[:extra_failure_lines] = ["Log:", "  retried after DownError"]
+    expect(answer).to eq(
+      7
+    )
+  end
+  it "adds a log to its own message" do |example|
+    example.metadata[:extra_failure_lines] = ["  retried after DownError"]
+    expect(answer).to eq(7),
+      "counted twice"
+  end
+  it "names a variable like a message" do
+    expect do
+      total = answer
+
+      expected = 7
+      raise ArgumentError if total == expected
+    rescue DownError
+      nil
+    end.to raise_error(ArgumentError), "accepted twice"
+  end
+  it "has a long backtrace" do
+    expect { nested(150) { DownError_guard { raise "counted twice" if answer != 7 } } }.not_to raise_error
+  end
+  it "cleans up through a library" do
+    transaction { expect(answer).to eq 7 }
+  end
   it("aggregates") { aggregate_failures { expect { call }.not_to raise_error; expect(answer).to eq(DownError && 7) } }
   it("repeats its name") { call }
   it("repeats its name") { expect(answer).to eq 7 }
@@ -97,8 +143,11 @@ class Messages(SuiteTest):
         self.assertEqual(failed["with a hook counts"], "expected: 7 got: 14 (compared using ==)")
 
     def test_an_expectation_that_the_test_has_rescued_is_only_a_warning(self):
-        examples = 'describe("a store") { it("waits") { begin; expect(answer).to eq 7; rescue Exception; call; end } }'
-        self.expect(0, self.run_rspec(examples), "also reported a message that is none of the `outages`: expected: 7 got: 14")
+        for handler in ("call", "transaction { call }"):
+            with self.subTest(handler):
+                waiting = f"begin; expect(answer).to eq 7; rescue Exception; {handler}; end"
+                self.expect(0, self.run_rspec(f'describe("a store") {{ it("waits") {{ {waiting} }} }}'),
+                            "also reported a message that is none of the `outages`: expected: 7 got: 14")
 
     def test_without_the_report_the_seed_fails_and_names_the_cure(self):
         self.expect(1, self.run_rspec(OUTAGES, options=""), WRAPPER, "pass `--format progress`")

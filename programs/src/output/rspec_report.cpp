@@ -1,5 +1,8 @@
 #include "rspec_report.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <charconv>
 #include <iterator>
@@ -77,7 +80,7 @@ std::size_t announced_errors(std::string_view heading) {
   return heading.starts_with("Got ") ? number_after("Got ") + number_after(" and ") : 0;
 }
 
-// Its body is laid out as that of a single error in a JUnit file.
+// Its message and its body are laid out as those of a single error in a JUnit file.
 std::optional<JunitFile::Failure> failure_of_entry(const ReportEntry& entry,
                                                    const JunitFile::Failure& wrapper) {
   JunitFile::Failure made = wrapper;
@@ -90,7 +93,7 @@ std::optional<JunitFile::Failure> failure_of_entry(const ReportEntry& entry,
   const std::optional<RspecError> error = rspec_error_in(made.body);
   if (!error) return std::nullopt;
   made.type = error->type;
-  made.message = as_message(error->message);
+  made.message = without_blanks(fmt::to_string(fmt::join(error->message, " ")));
   return made;
 }
 

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "checks/fail_line.hpp"
+#include "trace/traffic/words.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -14,10 +16,22 @@ namespace {
 constexpr std::string_view spelling_advice = "Did you mean?";
 constexpr std::string_view rspec_heading = "Failure/Error:";
 
-// If RSpec quotes the exception, its own text continues in the same line, with ">".
+// A failed comparison can quote an exception in a diff.
+std::string_view without_diff_sign(std::string_view line) {
+  line = without_blanks(line);
+  return line.starts_with('+') || line.starts_with('-') ? without_blanks(line.substr(1)) : line;
+}
+
+bool is_spelling_advice(std::string_view line) {
+  return without_diff_sign(line).starts_with(spelling_advice);
+}
+
+// If another message quotes the exception, its own text continues in the same line.
 bool is_line_of_carets(std::string_view line) {
-  line = without_blanks(line.substr(0, line.find('>')));
-  return !line.empty() && line.find_first_not_of('^') == std::string_view::npos;
+  line = without_diff_sign(line);
+  const std::size_t end = line.find_first_not_of('^');
+  return line.starts_with('^') &&
+         (end == std::string_view::npos || !sim::traffic::is_alphanumeric(line[end]));
 }
 
 // `assert_raises` quotes the message of an exception in one line, with `\n` for its line breaks.
@@ -29,14 +43,14 @@ std::string_view without_quoted_additions(std::string_view line) {
 }
 
 bool ends_ruby_message(std::string_view line) {
-  return line == "---Backtrace---" || line.starts_with(spelling_advice) || is_ruby_frame(line) ||
+  return line == "---Backtrace---" || is_spelling_advice(line) || is_ruby_frame(line) ||
          is_stack_frame(line);
 }
 
 // A failed `raise_error` quotes a backtrace. Other lines can be those of a diff, which must stay.
 bool ends_message_of_rspec(std::string_view line) {
   line = without_blanks(line);
-  return line.starts_with(spelling_advice) || (line.starts_with("# ") && is_ruby_frame(line));
+  return is_spelling_advice(line) || (line.starts_with("# ") && is_ruby_frame(line));
 }
 
 std::string without_source_code(std::span<const std::string_view> message) {
@@ -57,32 +71,57 @@ bool names_ruby_class(std::string_view line) {
   return line.ends_with(':') && (!line.contains(' ') || line == "(anonymous error class):");
 }
 
+// Source code that begins with this word is inside a block, and so has another indentation. RSpec
+// indents the parts of a compound expectation by three more spaces.
+bool begins_expectation(std::string_view line) {
+  return line.starts_with("  expected") || line.starts_with("  Expected") ||
+         line.starts_with("     expected");
+}
+
 // Empty lines separate the source code from the message, but both can have empty lines themselves.
 // The last paragraph is certainly no source code, and most messages begin with "expected".
 TextLines after_source_code(std::span<const std::string_view> lines) {
   auto first = lines.end();
-  bool is_expectation = false;
   for (auto line = lines.begin(); line != lines.end(); ++line) {
     if (line == lines.begin() || !is_blank_line(*std::prev(line)) || is_blank_line(*line)) continue;
-    const std::string_view text = without_blanks(*line);
-    const bool begins_expectation = text.starts_with("expected") || text.starts_with("Expected");
-    if (begins_expectation || !is_expectation) first = line;
-    is_expectation |= begins_expectation;
+    first = line;
+    if (begins_expectation(*line)) break;
   }
   return {first, lines.end()};
 }
 
 // A test can add `extra_failure_lines` between the message and the backtrace. RSpec puts empty
-// lines around them, whereas a message never ends with one.
-bool has_extra_lines(const TextLines& body) {
-  const auto backtrace = std::ranges::find_if(
+// lines around them, whereas the last line of a message has at least its indentation. This returns
+// where their last paragraph begins, or the end of `body` if there are none.
+TextLines::const_iterator extra_lines_in(const TextLines& body) {
+  auto line = std::ranges::find_if(
       body, [](std::string_view each) { return is_unindented(each) && is_ruby_frame(each); });
-  return backtrace != body.begin() && is_blank_line(*std::prev(backtrace));
+  if (line == body.begin() || line == body.end() || !std::prev(line)->empty()) return body.end();
+  while (line != body.begin() && std::prev(line)->empty()) --line;
+  while (line != body.begin() && !std::prev(line)->empty()) --line;
+  return line == body.begin() ? body.end() : line;
 }
 
 TextLines first_paragraph(const TextLines& lines) {
   const auto first = std::ranges::find_if_not(lines, is_blank_line);
   return {first, std::find_if(first, lines.end(), is_blank_line)};
+}
+
+// Unlike `as_message`, this compares texts of any length.
+bool has_same_words(const TextLines& lines, std::string_view text) {
+  const auto visible = std::views::filter([](char c) { return c != ' ' && c != '\n'; });
+  return std::ranges::equal(lines | std::views::join | visible, text | visible);
+}
+
+// A library's own handlers can be further in, so the outermost handler is the one that got the
+// cause of the exception.
+bool was_raised_in_ensure(std::span<const std::string_view> lines) {
+  bool is_ensure = false;
+  for (const std::string_view line : lines | std::views::filter(is_ruby_frame)) {
+    if (line.contains("`ensure in ")) is_ensure = true;
+    if (line.contains("`rescue in ")) is_ensure = false;
+  }
+  return is_ensure;
 }
 
 }  // namespace
@@ -104,7 +143,10 @@ std::optional<std::string> completed_message(std::string_view message, const Tex
 // The source code and the message are indented. The class and the backtrace are not.
 std::optional<RspecError> rspec_error_in(std::string_view body) {
   if (!body.starts_with(rspec_heading)) return std::nullopt;
-  const TextLines lines = lines_in(body);
+  TextLines lines = lines_in(body);
+  const auto extra_lines = extra_lines_in(lines);
+  const bool has_extra_lines = extra_lines != lines.end();
+  lines.erase(extra_lines, lines.end());
   const bool has_long_source = lines.front() == rspec_heading;
   const auto first = lines.begin() + 1;
   const auto end = std::find_if(first, lines.end(), is_unindented);
@@ -116,14 +158,14 @@ std::optional<RspecError> rspec_error_in(std::string_view body) {
   } else {
     error.message = has_long_source ? after_source_code({first, end}) : TextLines(first, end);
   }
-  if (has_extra_lines(lines)) error.message = first_paragraph(error.message);
+  if (has_extra_lines) error.message = first_paragraph(error.message);
   return error;
 }
 
 // XML turns the line breaks of the `message` attribute into spaces, so only the body has the lines.
 std::optional<std::string> message_of_rspec(std::string_view message, std::string_view body) {
   const std::optional<RspecError> error = rspec_error_in(body);
-  if (!error || as_message(error->message) != as_message({&message, 1})) return std::nullopt;
+  if (!error || !has_same_words(error->message, message)) return std::nullopt;
   const TextLines& lines = error->message;
   std::string own =
       without_source_code({lines.begin(), std::ranges::find_if(lines, ends_message_of_rspec)});
@@ -140,10 +182,8 @@ std::optional<Message> replaced_expectation(const TextLines& body) {
     return is_unindented(each) || is_ruby_frame(each);
   });
   if (end == heading + 1) return std::nullopt;
-  const bool is_in_ensure = std::any_of(body.begin(), heading, [](std::string_view each) {
-    return is_ruby_frame(each) && each.contains("`ensure in ");
-  });
-  return Message{without_source_code({heading + 1, end}), is_in_ensure};
+  return Message{without_source_code({heading + 1, end}),
+                 was_raised_in_ensure({body.begin(), heading})};
 }
 
 bool is_ruby_frame(std::string_view line) noexcept {
