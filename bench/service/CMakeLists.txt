@@ -20,3 +20,5 @@ target_link_libraries(service_limits PRIVATE piccolo_options piccolo::net_real p
 # Only this program needs gRPC.
 add_executable(service_grpc EXCLUDE_FROM_ALL grpc.cpp)
 target_link_libraries(service_grpc PRIVATE piccolo_options grpc++ grpc gpr absl_synchronization)
+# Debian 12's Abseil includes <ciso646>, which has a `#warning` in the headers of GCC 16.
+target_compile_options(service_grpc PRIVATE -Wno-cpp)
