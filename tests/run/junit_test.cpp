@@ -219,7 +219,9 @@ TEST_CASE("junit: Ruby's additions are also left out if an assertion quotes the 
         "--- expected +[#<NameError: Refuse");
   CHECK(completed("failed with nil", "\n  a.push(Refused)\n   ^^^^^ in a thread") ==
         "failed with nil");
-  CHECK(completed("--- expected", "+refused\n+^a") == "--- expected +refused +^a");
+  CHECK(completed("--- expected", "+refused\n+^[a-z]") == "--- expected +refused +^[a-z]");
+  CHECK(completed("--- expected", "-Did you mean? a\n+refused") ==
+        "--- expected -Did you mean? a +refused");
 }
 
 TEST_CASE("junit: other messages that end with dots stay as they are") {

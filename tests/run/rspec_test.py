@@ -46,6 +46,7 @@ OUTAGES = """describe "a store" do
       raise ArgumentError
     end.to raise_error(ArgumentError).and output("x").to_stdout
   end
+  it("adds an empty log") { |example| example.metadata[:extra_failure_lines] = ""; call }
   it("has no backtrace") { raise DownError, "no server", [] if answer != 7 }
   it "has the outage in a diff" do
     reply = answer == 7 ? "ok\\n" : "x\\n" * 200 + "DownError\\n" + "y\\n" * 200
@@ -99,6 +100,19 @@ examples = proc do
     expect(answer).to eq(7),
       "counted twice"
   end
+  it "adds an empty log" do |example|
+    example.metadata[:extra_failure_lines] = ""
+    DownError_guard { raise "counted twice" if answer != 7 }
+  end
+  it "adds an empty log to long lines" do |example|
+    example.metadata[:extra_failure_lines] = ""
+    expect do
+      total = answer
+
+      raise "counted twice" if total != (DownError && 7)
+    end.not_to raise_error
+  end
+  it("has no message") { DownError_guard { raise "" if answer != 7 } }
   it "names a variable like a message" do
     expect do
       total = answer

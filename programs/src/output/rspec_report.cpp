@@ -94,6 +94,9 @@ std::optional<JunitFile::Failure> failure_of_entry(const ReportEntry& entry,
   if (!error) return std::nullopt;
   made.type = error->type;
   made.message = without_blanks(fmt::to_string(fmt::join(error->message, " ")));
+  // Without a message, the whole body would be matched, including its source code.
+  if (made.message.empty()) made.message = made.type;
+  if (made.message.empty()) return std::nullopt;
   return made;
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "checks/fail_line.hpp"
-#include "trace/traffic/words.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -16,10 +15,10 @@ namespace {
 constexpr std::string_view spelling_advice = "Did you mean?";
 constexpr std::string_view rspec_heading = "Failure/Error:";
 
-// A failed comparison can quote an exception in a diff.
+// A failed comparison can quote the exception that it got in a diff.
 std::string_view without_diff_sign(std::string_view line) {
   line = without_blanks(line);
-  return line.starts_with('+') || line.starts_with('-') ? without_blanks(line.substr(1)) : line;
+  return line.starts_with('+') ? without_blanks(line.substr(1)) : line;
 }
 
 bool is_spelling_advice(std::string_view line) {
@@ -31,7 +30,7 @@ bool is_line_of_carets(std::string_view line) {
   line = without_diff_sign(line);
   const std::size_t end = line.find_first_not_of('^');
   return line.starts_with('^') &&
-         (end == std::string_view::npos || !sim::traffic::is_alphanumeric(line[end]));
+         (end == std::string_view::npos || std::string_view(" >\"'),").contains(line[end]));
 }
 
 // `assert_raises` quotes the message of an exception in one line, with `\n` for its line breaks.
@@ -107,6 +106,22 @@ TextLines first_paragraph(const TextLines& lines) {
   return {first, std::find_if(first, lines.end(), is_blank_line)};
 }
 
+bool has_long_source(std::span<const std::string_view> body) {
+  return body.front() == rspec_heading;
+}
+
+// The source code and the message are indented. The class and the backtrace are not.
+RspecError rspec_error_in_lines(std::span<const std::string_view> body) {
+  const auto first = body.begin() + 1;
+  const auto end = std::find_if(first, body.end(), is_unindented);
+  if (end != body.end() && names_ruby_class(*end) &&
+      (has_long_source(body) || std::all_of(first, end, is_blank_line))) {
+    return {end->substr(0, end->size() - 1),
+            {end + 1, std::find_if(end + 1, body.end(), is_unindented)}};
+  }
+  return {{}, has_long_source(body) ? after_source_code({first, end}) : TextLines(first, end)};
+}
+
 // Unlike `as_message`, this compares texts of any length.
 bool has_same_words(const TextLines& lines, std::string_view text) {
   const auto visible = std::views::filter([](char c) { return c != ' ' && c != '\n'; });
@@ -140,25 +155,20 @@ std::optional<std::string> completed_message(std::string_view message, const Tex
   return without_source_code({first, end});
 }
 
-// The source code and the message are indented. The class and the backtrace are not.
+// The extra lines can be empty, and the paragraph before them then belongs to the message.
 std::optional<RspecError> rspec_error_in(std::string_view body) {
   if (!body.starts_with(rspec_heading)) return std::nullopt;
-  TextLines lines = lines_in(body);
+  const TextLines lines = lines_in(body);
   const auto extra_lines = extra_lines_in(lines);
-  const bool has_extra_lines = extra_lines != lines.end();
-  lines.erase(extra_lines, lines.end());
-  const bool has_long_source = lines.front() == rspec_heading;
-  const auto first = lines.begin() + 1;
-  const auto end = std::find_if(first, lines.end(), is_unindented);
-  RspecError error;
-  if (end != lines.end() && names_ruby_class(*end) &&
-      (has_long_source || std::all_of(first, end, is_blank_line))) {
-    error.type = end->substr(0, end->size() - 1);
-    error.message = {end + 1, std::find_if(end + 1, lines.end(), is_unindented)};
-  } else {
-    error.message = has_long_source ? after_source_code({first, end}) : TextLines(first, end);
+  RspecError error = rspec_error_in_lines({lines.begin(), extra_lines});
+  if (extra_lines == lines.end()) return error;
+  if (error.type.empty() && std::ranges::all_of(error.message, is_blank_line)) {
+    error = rspec_error_in_lines(lines);
+  } else if (error.type.empty() && has_long_source(lines) &&
+             !begins_expectation(error.message.front())) {
+    return std::nullopt;  // this is either the message or the end of the source code
   }
-  if (has_extra_lines) error.message = first_paragraph(error.message);
+  error.message = first_paragraph(error.message);
   return error;
 }
 
@@ -169,6 +179,7 @@ std::optional<std::string> message_of_rspec(std::string_view message, std::strin
   const TextLines& lines = error->message;
   std::string own =
       without_source_code({lines.begin(), std::ranges::find_if(lines, ends_message_of_rspec)});
+  if (own.empty()) own = error->type;
   return own.empty() ? std::nullopt : std::optional(std::move(own));
 }
 

@@ -23,7 +23,8 @@ struct RspecError {
   TextLines message;
 };
 
-// The result points into `body`. It is nothing if RSpec has not written that.
+// The result points into `body`. It is nothing if RSpec has not written that, or if the message
+// cannot be told from the source code.
 std::optional<RspecError> rspec_error_in(std::string_view body);
 
 // `message` without its additions. Returns nothing unless `body` is RSpec's, and repeats it.
