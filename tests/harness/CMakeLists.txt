@@ -6,6 +6,9 @@ add_executable(harness_samples samples.cpp)
 target_include_directories(harness_samples PRIVATE ..)
 target_link_libraries(harness_samples PRIVATE piccolo_options piccolo_test_main Catch2::Catch2)
 target_compile_options(harness_samples PRIVATE -O0)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # Catch2 uses __COUNTER__; -Xclang puts the option after -Wpedantic
+  target_compile_options(harness_samples PRIVATE "SHELL:-Xclang -Wno-c2y-extensions")
+endif()
 
 add_test(NAME "harness:scripts and exit codes"
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/harness_test.py)

@@ -3,6 +3,10 @@ find_package(GTest CONFIG REQUIRED)
 find_package(doctest CONFIG REQUIRED)
 find_package(Boost CONFIG REQUIRED COMPONENTS headers)
 add_compile_options(-O0)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # The frameworks use __COUNTER__, and Debian's doctest includes <ciso646>. -Xclang puts the option after -Wpedantic.
+  add_compile_options("SHELL:-Xclang -Wno-c2y-extensions" -Wno-cpp)
+endif()
 
 add_library(runner_world OBJECT world.cpp)
 target_link_libraries(runner_world PUBLIC piccolo_options piccolo::sim)
