@@ -219,6 +219,14 @@ TEST_CASE("junit: Ruby's additions are also left out if an assertion quotes the 
         "--- expected +[#<NameError: Refuse");
   CHECK(completed("failed with nil", "\n  a.push(Refused)\n   ^^^^^ in a thread") ==
         "failed with nil");
+  for (const std::string carets : {"^^^^^.", "^^^^^]", "^^^^^(2)", "^^x", "^", "^.", "^;", "^!"}) {
+    INFO(carets);
+    CHECK(completed("failed with nil", "\n  a.push(Refused)\n   " + carets) == "failed with nil");
+  }
+  CHECK(completed("--- expected", "-#<TypeError: nil\n-\n-  a.push(Refused)\n-   ^^^^^>\n+7") ==
+        "--- expected -#<TypeError: nil - +7");
+  CHECK(completed("--- expected", "-#<NameError: Refuse\n-Did you mean?  Refused>\n+7") ==
+        "--- expected -#<NameError: Refuse");
   CHECK(completed("--- expected", "+refused\n+^[a-z]") == "--- expected +refused +^[a-z]");
   CHECK(completed("--- expected", "-Did you mean? a\n+refused") ==
         "--- expected -Did you mean? a +refused");

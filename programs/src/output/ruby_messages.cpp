@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checks/fail_line.hpp"
+#include "trace/traffic/words.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -15,22 +16,27 @@ namespace {
 constexpr std::string_view spelling_advice = "Did you mean?";
 constexpr std::string_view rspec_heading = "Failure/Error:";
 
-// A failed comparison can quote the exception that it got in a diff.
+// A failed comparison can quote an exception on either side of a diff.
 std::string_view without_diff_sign(std::string_view line) {
   line = without_blanks(line);
-  return line.starts_with('+') ? without_blanks(line.substr(1)) : line;
+  return line.starts_with('+') || line.starts_with('-') ? without_blanks(line.substr(1)) : line;
 }
 
+// A test can expect a text with the same words, but Ruby puts two spaces after them.
 bool is_spelling_advice(std::string_view line) {
-  return without_diff_sign(line).starts_with(spelling_advice);
+  const bool is_expected = without_blanks(line).starts_with('-');
+  line = without_diff_sign(line);
+  return line.starts_with(spelling_advice) &&
+         (!is_expected || line.substr(spelling_advice.size()).starts_with("  "));
 }
 
-// If another message quotes the exception, its own text continues in the same line.
+// If another message quotes the exception, any text can continue in the same line. But a single
+// caret can also begin a regular expression.
 bool is_line_of_carets(std::string_view line) {
   line = without_diff_sign(line);
-  const std::size_t end = line.find_first_not_of('^');
-  return line.starts_with('^') &&
-         (end == std::string_view::npos || std::string_view(" >\"'),").contains(line[end]));
+  if (!line.starts_with('^')) return false;
+  return line.size() == 1 ||
+         (!sim::traffic::is_alphanumeric(line[1]) && !std::string_view("[(\\").contains(line[1]));
 }
 
 // `assert_raises` quotes the message of an exception in one line, with `\n` for its line breaks.
