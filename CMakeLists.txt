@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(piccolo VERSION 0.7.0 LANGUAGES CXX)
+project(piccolo VERSION 0.8.0 LANGUAGES CXX)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
   message(FATAL_ERROR "Piccolo needs g++ 16 or later, but ${CMAKE_CXX_COMPILER} is g++ ${CMAKE_CXX_COMPILER_VERSION}. "
     "Choose another compiler with -DCMAKE_CXX_COMPILER=PATH, in a new build directory.")

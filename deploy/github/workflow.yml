@@ -5,6 +5,6 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: sudo apt-get update && sudo apt-get install -y redis-server # what piccolo.toml runs
-      - uses: YOUR-ORGANISATION/piccolo@v0.7.0
+      - uses: YOUR-ORGANISATION/piccolo@v0.8.0
         with:
           seeds: 1..20

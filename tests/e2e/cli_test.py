@@ -103,7 +103,7 @@ class Errors(unittest.TestCase):
 
 class Asked(unittest.TestCase):
     def test_version(self):
-        self.assertEqual(run("--version"), (0, "piccolo 0.7.0\n", ""))
+        self.assertEqual(run("--version"), (0, "piccolo 0.8.0\n", ""))
 
     def test_help_lists_every_option_with_its_default(self):
         code, out, err = run("node", "--help")

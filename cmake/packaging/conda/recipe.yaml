@@ -2,7 +2,7 @@
 # `./dev test-long conda` builds and tests this recipe.
 package:
   name: piccolo
-  version: 0.7.0
+  version: 0.8.0
 
 source:
   path: ../../..
