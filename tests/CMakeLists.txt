@@ -188,7 +188,7 @@ else()
 endif()
 if(piccolo_is_complete)
   list(APPEND folders harness replication store store_files store_fuzz store_links store_world formats e2e cli page lint install compilers
-    bench compat store_clients runners docs)
+    bench stored store_clients runners docs)
   if(TARGET piccolo_posix)
     list(APPEND folders kernel posix run images)
   else()

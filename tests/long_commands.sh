@@ -1,27 +1,10 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # the lists of packages and releases are those of dev
+# shellcheck disable=SC2154 # the lists of packages and the previous release are those of dev
 # `./dev test-long`: all that the gate leaves out. Each NAME of long_tests.txt is the function test_NAME. `dev` reads this file.
 
 test_slow() { run_tests --slow; }
 
 test_lint() { lint --all; }
-
-# test_corpus [CASE... | tests [RELEASE...]]
-test_corpus() {
-    need_all_for_tests
-    local previous status=0
-    # Installing keeps the times of unchanged files, so the tests of the releases are only compiled again where that is needed.
-    rm -rf build/corpus/prefix
-    install_product "$PWD/build/corpus/prefix"
-    if [[ ${1:-} != tests ]]; then
-        previous=$(tests/upgrade/build_release "${releases[-1]}" --install)
-        tests/corpus/run "$previous" build/corpus/prefix "$@" || status=1
-    fi
-    if [[ ${1:-tests} == tests ]]; then
-        tests/corpus/release_tests.py --previous "${releases[-1]}" build/corpus/prefix "${@:2}" || status=1
-    fi
-    return "$status"
-}
 
 # seeds_of_commit COUNT: a range of seeds that depends on HEAD, so that each commit tries new ones, and a run can be repeated.
 seeds_of_commit() {
@@ -56,8 +39,8 @@ test_benchmarks() { build_preset benchmarks; }
 test_replication() {
     build_tests replication
     python3 -B tests/replication/real_test.py build/release/bin 5
-    tests/upgrade/build_tally a9fb6d2e build/release/tally-0.6.0
-    python3 -B tests/replication/long_test.py build/release/bin build/release/tally-0.6.0/tally_node
+    tests/upgrade/build_tally "$previous_release" "build/release/tally-$previous_release"
+    python3 -B tests/replication/long_test.py build/release/bin "build/release/tally-$previous_release/tally_node"
     build release --target leases leases_follow leases_subscriber leases_world member_faults
     python3 -B tests/replication/leases_test.py build/release/bin build/release/bin/libmember_faults.so
     build/release/bin/bank_world sim --seeds 1..20000 --shard none
@@ -104,7 +87,7 @@ test_consensus() {
 }
 
 test_slurm() {
-    ((EUID == 0)) || die "test-slurm starts Slurm's daemons: run it as root"
+    ((EUID == 0)) || die "'slurm' starts Slurm's daemons: run it as root"
     need "${build_packages[@]}" "${test_packages[@]}" "${slurm_packages[@]}"
     build release --target zoo
     tarball
@@ -113,13 +96,14 @@ test_slurm() {
 
 test_store() {
     local seconds=${1:-60}
-    [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ ]] || die "test-store takes a number of seconds: ./dev test-long store -- 600"
+    [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ ]] || die "'store' takes a number of seconds: ./dev test-long store -- 600"
     need "${build_packages[@]}" "${test_packages[@]}"
     build release --target piccolo store_real
     local what
     for what in faults power-cuts; do
         build/release/bin/store_real "$what" build/release/bin/piccolo --seconds "$seconds" --length 5 --seed "$RANDOM"
     done
+    PYTHONPATH=tests/stored /usr/bin/python3 -B tests/store_real/limits_test.py build/release/bin/piccolo
 }
 
 test_soak() {
@@ -130,12 +114,11 @@ test_soak() {
     python3 -B tests/service/soak.py build/release/bin/service_overload "$seconds"
 }
 
-# test_upgrade [OPTION...]: the gate opens the stored data of the releases in between.
+# test_upgrade [OPTION...]: the gate opens the stored data of all earlier releases.
 test_upgrade() {
     need git redis-tools
     build_product
-    local release
-    for release in "${releases[0]}" "${releases[-1]}"; do tests/upgrade/run "$release" build/release/bin/{piccolo,piccolo-run} "$@"; done
+    tests/upgrade/run "$previous_release" build/release/bin/{piccolo,piccolo-run} "$@"
 }
 
 test_clients() {
@@ -157,7 +140,7 @@ demonstration() {
 
 # test_debian13 [WORD...]: ./dev WORD... there, or `./dev run` and the framework's tests.
 test_debian13() {
-    ((EUID == 0)) || die "test-debian13 sets up a Debian of its own: run it as root"
+    ((EUID == 0)) || die "'debian13' sets up a Debian of its own: run it as root"
     need debootstrap
     if (($#)); then
         tests/debian13/inside ./dev "$@"

@@ -28,7 +28,6 @@ class LongTest(NamedTuple):
     tier: str
     arguments: str
     about: str
-    old_names: list[str]
     patterns: list[str]  # the files that it depends on
     specific: list[str]  # the files that only count for the tests that name them
 
@@ -74,8 +73,8 @@ def read_tests(table: Path) -> list[LongTest]:
             group, _, words = row.partition(" = ")
             groups[group] = expand(words)
         elif row[:1].isalpha():
-            name, tier, arguments, about, files, old_names = map(str.strip, row.split("|"))
-            tests.append(LongTest(name, tier, arguments, about, old_names.split(), expand(files), groups["@specific"]))
+            name, tier, arguments, about, files = map(str.strip, row.split("|"))
+            tests.append(LongTest(name, tier, arguments, about, expand(files), groups["@specific"]))
     return tests
 
 
@@ -146,7 +145,7 @@ def parse_options(tests: list[LongTest]) -> argparse.Namespace:
     options = parser.parse_args()
     names = []
     for word in options.names:
-        if not (meant := [each for each in tests if word in (each.name, *each.old_names)]):
+        if not (meant := [each for each in tests if word == each.name]):
             parser.error(f"unknown long test `{word}`; use some of: {' '.join(each.name for each in tests)}; "
                          "the arguments of a test come after `--`")
         names += meant

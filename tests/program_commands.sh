@@ -4,7 +4,7 @@
 
 # test_cpython [MODULE...]
 test_cpython() {
-    ((EUID == 0)) || die "test-cpython runs tests as another user and in a network namespace: run it as root"
+    ((EUID == 0)) || die "'cpython' runs tests as another user and in a network namespace: run it as root"
     need "libpython$(/usr/bin/python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])')-testsuite" iproute2
     build_product
     tests/cpython/run build/release/bin/piccolo-run "$@"
@@ -15,7 +15,7 @@ test_programs() {
     need zookeeper mariadb-server-core mariadb-client-core erlang-base openssh-server openssh-client curl etcd-server etcd-client
     need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
     if [[ ! -x build/conda/bin/mongod ]]; then
-        command -v micromamba >/dev/null || die "test-programs gets MongoDB, .NET and RabbitMQ from conda-forge: install micromamba"
+        command -v micromamba >/dev/null || die "'programs' gets MongoDB, .NET and RabbitMQ from conda-forge: install micromamba"
         micromamba create -y -p "$PWD/build/conda" -c conda-forge mongodb=8 pymongo dotnet-sdk=10 rabbitmq-server=4 pika
     fi
     build_product
@@ -25,7 +25,7 @@ test_programs() {
 # test_compose [OPTION...] [DIRECTORY...]
 test_compose() {
     if [[ ! -x build/docker-compose/bin/docker-compose ]]; then
-        command -v micromamba >/dev/null || die "test-compose gets docker-compose from conda-forge: install micromamba"
+        command -v micromamba >/dev/null || die "'compose' gets docker-compose from conda-forge: install micromamba"
         micromamba create -y -q -p "$PWD/build/docker-compose" -c conda-forge docker-compose=5
     fi
     build_product piccolo-run

@@ -3,7 +3,7 @@
 # `./dev sanitize`, which is part of the gate, and the long tests with sanitizers. `dev` reads this file.
 
 # The gate runs only the sample below of these components. It runs all tests of the others, and so of each new one.
-sampled_components=(net_sim web sim frameworks reports posix programs images store_world store_real cli examples compat docs tools)
+sampled_components=(net_sim web sim frameworks reports posix programs images store_world store_real cli examples stored docs tools)
 # Real members, with their commands.
 real_store_tests='cli_(store|member|loading_member|operation|backup|tls|demo)|store_clients|store_hash_locks'
 # `piccolo run` never runs in production, and is a third of the build. So the long test `sanitize-run` has its sample and its fuzzers.

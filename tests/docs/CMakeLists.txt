@@ -12,6 +12,13 @@ set_tests_properties("docs:links" "docs:the checks can fail" "docs:commands that
 add_test(NAME "docs:the site" COMMAND ${python} ${here}/site_test.py)
 set_tests_properties("docs:the site" PROPERTIES LABELS docs TIMEOUT 300 COST 15)
 
+add_executable(docs_snippets snippets.cpp)
+target_link_libraries(docs_snippets PRIVATE piccolo_options fast_linker piccolo::rpc piccolo::tls piccolo::sim piccolo::net_real)
+target_compile_options(docs_snippets PRIVATE -O0)
+piccolo_command_test("docs:the snippets with TLS" COMMAND docs_snippets sim --scenario calm --duration 5s --seeds 1..3 --shard none
+  EXIT_CODE 0 OUTPUT "all 3 seeds passed")
+piccolo_command_test("docs:the snippet with a thread" COMMAND docs_snippets inbox EXIT_CODE 0 OUTPUT "^")
+
 # A program must be sanitized if its libraries are, and nobody installs sanitized libraries.
 if(PICCOLO_SANITIZE OR NOT TARGET piccolo-run)
   piccolo_left_out("docs:pages" ${needs_plain_x86})

@@ -19,7 +19,7 @@ from lint import project_files  # noqa: E402
 
 MENTION = re.compile(r"(?:(?<![\w./-])|(?<=/doc/piccolo/))(docs/[\w./-]+\.md)(?:#([\w-]+))?")
 # Samples of earlier releases never change, and the samples of checks name pages that do not exist.
-OTHER_MANUALS = re.compile(r"tests/compat/[0-9a-f]{7,}/|tests/lint/innocent/|tests/docs/\w+_test\.py")
+OTHER_MANUALS = re.compile(r"tests/stored/\d[^/]*/|tests/lint/innocent/|tests/docs/\w+_test\.py")
 # What is left in the text of a link that Markdown does not accept, such as one with a blank in its target.
 MALFORMED = re.compile(r"\]\(|\]\[")
 

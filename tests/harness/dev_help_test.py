@@ -9,7 +9,7 @@ CHECKOUT = Path(__file__).resolve().parent.parent.parent
 
 
 def commands_in_source():
-    """The patterns of the last `case` in `dev`, without the old words."""
+    """The patterns of the last `case` in `dev`, without those that the help does not list."""
     cases = (CHECKOUT / "dev").read_text(encoding="utf-8").rpartition("\ncase $word in\n")[2]
     return set(re.findall(r"(?m)^    ([a-z][\w-]*)\)", cases.partition("# The help does not list")[0]))
 
@@ -28,10 +28,11 @@ class DevHelp(unittest.TestCase):
         self.assertEqual([line for line in self.help.splitlines() if len(line) > 80], [])
         self.assertLess(self.help.count("\n"), 24)
 
-    def test_old_words_reach_their_long_tests(self):
-        for word, message in (("test-store", "number of seconds"), ("fuzz", "number of seconds"), ("explore", "--planted"),
-                              ("test-install", "'fetch'"), ("test-threads", "no arguments"), ("test-x", "unknown long test")):
-            done = subprocess.run([CHECKOUT / "dev", word, "wrong"], capture_output=True, text=True, check=False)
+    def test_long_tests_check_their_arguments(self):
+        for word, message in (("store", "number of seconds"), ("fuzz", "number of seconds"), ("consensus", "--planted"),
+                              ("install", "'fetch'"), ("threads", "no arguments"), ("x", "unknown long test")):
+            command = [CHECKOUT / "dev", "test-long", word, "--", "wrong"]
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 2)
             self.assertIn(message, done.stderr)
 

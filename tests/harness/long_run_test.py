@@ -12,12 +12,12 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 TABLE = """# comment
 @parts = left right
 @specific = @parts notes checks/*/*
-a | always | | first | left | old
-b | always | | second | @parts *.md | old
-c | always | | third | checks/c |
-d | matching | | fourth | |
-e | release | | fifth | |
-f | demand | | sixth | |
+a | always | | first | left
+b | always | | second | @parts *.md
+c | always | | third | checks/c
+d | matching | | fourth |
+e | release | | fifth |
+f | demand | | sixth |
 """
 sys.path.insert(0, str(CHECKOUT / "tests"))
 long_run = importlib.import_module("long_run")
@@ -90,7 +90,7 @@ class LongRun(unittest.TestCase):
 
     def test_named_tests_always_run(self):
         self.expect(0, "ca", "c", "a")
-        self.expect(0, "ab", "old", "a")
+        self.expect(0, "a", "a", "a")
         self.assertIn("use some of: a b c", self.expect(2, "", "a", "z"))
 
 

@@ -1,4 +1,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME "install:each installed header has a tier" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.py)
+set_tests_properties("install:each installed header has a tier" PROPERTIES LABELS install TIMEOUT ${default_timeout})
+
 # A program must be sanitized if its libraries are, and nobody installs sanitized libraries.
 if(NOT PICCOLO_SANITIZE)
   add_test(NAME "install:a user's project"

@@ -5,8 +5,7 @@ import sys
 import unittest
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(1, str(ROOT / "cmake/site"))
 
 from header_list import installed_headers, listed_headers  # noqa: E402
@@ -25,11 +24,6 @@ class HeadersTest(unittest.TestCase):
     def test_each_installed_header_is_listed_once(self):
         self.assertCountEqual([each.path for each in LISTED], installed_headers(ROOT))
         self.assertEqual({each.tier for each in LISTED}, {"supported", "compatibility"})
-
-    def test_only_released_headers_are_kept_for_compatibility(self):
-        released = {line for each in HERE.glob("*/headers.txt") for line in each.read_text().split()}
-        new = [each.path for each in LISTED if each.path not in SUPPORTED | released and "/compat/" not in each.path]
-        self.assertEqual(new, [], "a new internal header belongs in `detail` or `src`")
 
     def test_examples_and_pages_need_few_includes(self):
         files = [(each, each.read_text()) for each in (ROOT / "examples").rglob("*.[ch]pp")]

@@ -10,11 +10,6 @@ from pathlib import Path
 
 CMAKE, BUILD, COMPILER = sys.argv[1:4]
 OWN_FLAGS = [word for name in ("CXXFLAGS", "LDFLAGS") for word in shlex.split(os.environ.get(name, ""))]
-LINES_OF_0_3 = {
-    "sim": "-lpiccolo_sim -lpiccolo_net_sim -lpiccolo_os -lpiccolo_config -lpiccolo_core -ldw -lelf -lfmt -ltomlplusplus",
-    "store": "-lpiccolo_store -lpiccolo_raft -lpiccolo_node -lpiccolo_config -lpiccolo_core -llua5.1-c++ -lssl -lcrypto -lfmt "
-             "-ltomlplusplus",
-}
 
 
 def output_of(*command):
@@ -48,13 +43,6 @@ class LinkLines(unittest.TestCase):
             with self.subTest(name):
                 self.assert_links(name, shlex.split(output_of("pkg-config", "--libs", f"piccolo-{name}")))
         self.assertIn("-include piccolo/asio/bridge.hpp", output_of("pkg-config", "--cflags", "piccolo-asio"))
-
-    def test_the_lines_of_an_earlier_release(self):
-        for name, line in LINES_OF_0_3.items():
-            paths = [f"{self.lib}/lib{each[2:]}.a" if "piccolo" in each else each for each in line.split()]
-            for linker in ("-fuse-ld=bfd", "-fuse-ld=lld"):
-                self.assert_links(name, [linker, f"-L{self.lib}", *line.split()])
-                self.assert_links(name, [linker, *paths])
 
 
 if __name__ == "__main__":

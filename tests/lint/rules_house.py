@@ -237,7 +237,7 @@ def _second_copies(source):
 
 def _deprecated_includes(source):
     """Public headers include their deprecated members from piccolo/compat. All else in compat is for old programs."""
-    if source.path.startswith(("compat/", "tests/compat/")):
+    if source.path.startswith("compat/"):
         return []
     return [
         (line, "deprecated-header")

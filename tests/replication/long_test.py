@@ -1,7 +1,8 @@
 """The real members of `./dev test-long replication`: long_test.py BIN OLD_TALLY
 
-OLD_TALLY is the tally_node of Piccolo 0.6.0, which tests/upgrade/build_tally builds."""
+OLD_TALLY is the tally_node of the previous release, which tests/upgrade/build_tally builds."""
 
+import os
 import resource
 import shutil
 import signal
@@ -53,34 +54,35 @@ class RollingUpgrade(Group):
         self.kill_leader()
 
     def assert_not_upgraded(self, why):
-        self.until_ready(version=1, format=1)
+        self.until_ready(version=1, format=2)
         self.until_status(lambda status: why in (status["held_back"] or ""))
 
     def upgrade(self, version):
         self.members = list("abc")
         for name in self.members:
             self.start(name, program=OLD)
-        self.loads = [self.start_load(OLD), self.start_load()]
+        self.loads = [self.start_load(OLD), self.start_load(env=os.environ | {"TALLY_COUNTERS": "new"})]
         self.see_progress()
         self.kill_leader()
 
-        # Members of 0.6.0 hold the group back, and exchange snapshots with the new program.
+        # Old members hold the group back, and exchange snapshots with the new program.
         self.replace("a", signal.SIGKILL, version)
         for leader, follower in "ab", "ba":
             self.until_ready()
             self.ask("member lead", self.address[leader])
             self.lose_disk(follower)
-        self.until_ready(version=1, format=1)
+        self.until_ready(version=1, format=2)
 
         for name, how in zip("abc", (signal.SIGTERM, signal.SIGKILL, signal.SIGTERM)):
             self.replace(name, how, version, "--hold-versions")
-        self.assert_not_upgraded("runs with --hold-versions")
+        if version != "1":
+            self.assert_not_upgraded("runs with --hold-versions")
         self.ask("backup", "held")
         self.expect(0, "restore", "held", "--directory", "d", "--address", self.address["d"], version="1", program=OLD)
 
         for name in self.members:  # the way back
             self.replace(name, signal.SIGKILL, "1", program=OLD)
-        self.until_ready(version=1, format=1)
+        self.until_ready(version=1, format=2)
 
         for name in self.members:
             self.replace(name, signal.SIGTERM, version)
@@ -92,20 +94,19 @@ class RollingUpgrade(Group):
         for name in self.members:  # each answers from its own data
             self.until_ready(commands=sum(totals) + 1)
             self.ask("member lead", self.address[name])
-            for total, key in zip(totals, ("task", "counter")):
+            for total, key in zip(totals, ("counter", "new")):
                 self.assertEqual(sum(int(self.ask("call", "Get", f"{key} {task}")) for task in range(16)), total)
             self.assertNotRegex(self.log(name), "diverged|differs|Repairing")
         print(f"to version {version}: {totals[0]} commands of old clients, and {totals[1]} of new ones")
-        self.assert_old_program_is_refused(version)
 
-    def assert_old_program_is_refused(self, version):
+    def assert_old_program_is_refused(self):
         self.stop("c")
         before = self.files("c")
-        print(self.expect(1, *self.serve_words("c"), version=version, program=OLD).splitlines()[-1])
+        print(self.expect(1, *self.serve_words("c"), version="1", program=OLD).splitlines()[-1])
         self.assertEqual(self.files("c"), before)
 
         shutil.rmtree(self.directory / "c")  # it does not get the state from the others either
-        self.start("c", version, program=OLD)
+        self.start("c", "1", program=OLD)
         status = self.until_status(lambda status: any("knows only" in each for each in status["problems"]))
         print(*status["problems"])
         self.assertEqual(self.ask("call", "Add", "stop", "1"), "2")
@@ -117,6 +118,7 @@ class RollingUpgrade(Group):
 
     def test_the_state_machine_too(self):
         self.upgrade("2")
+        self.assert_old_program_is_refused()
 
 
 class Crowd(Group):

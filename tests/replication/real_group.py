@@ -85,8 +85,8 @@ class Group(unittest.TestCase):
         self.nodes[name].send_signal(how)
         self.assertEqual(self.nodes[name].wait(), 0 if how == signal.SIGTERM else -how)
 
-    def start_load(self, program=TALLY):
-        return Load(self.spawn("load", *self.client.values(), program=program, stdout=subprocess.PIPE))
+    def start_load(self, program=TALLY, **options):
+        return Load(self.spawn("load", *self.client.values(), program=program, stdout=subprocess.PIPE, **options))
 
     def run_program(self, *words, version="2", program=TALLY):
         return subprocess.run([program, version, *words], cwd=self.directory, text=True, capture_output=True, check=False)

@@ -15,7 +15,7 @@ from pathlib import Path
 from real_group import BIN, Group
 
 ROUNDS = int(sys.argv.pop(1)) if sys.argv[1:2] and sys.argv[1].isdigit() else 1
-SAMPLES = Path(__file__).resolve().parents[1] / "compat"
+SAMPLES = Path(__file__).resolve().parents[1] / "stored"
 
 
 class UnderLoad(Group):

@@ -1,7 +1,7 @@
 #pragma once
 
 // A state machine for the tests: named counters, in two versions. The stored samples in
-// tests/compat were written with it, so its encoding must not change.
+// tests/stored were written with it, so its encoding must not change.
 
 #include <cstdint>
 #include <map>

@@ -63,10 +63,11 @@ void expect(const Result<std::int64_t>& got, std::int64_t expected, const std::s
                                        got ? std::to_string(*got) : error_name(got.error())));
 }
 
-// Only this task changes its counter, so it knows each reply. The program of 0.6.0 can run at the
-// same time, because its counters are named `task N`.
+// Only this task changes its counter, so it knows each reply. A second load can run at the same
+// time if $TALLY_COUNTERS gives its counters another name.
 Task<void> count_up(replication::Client<Tally>& client, int task, std::int64_t& total) {
-  const Add add{fmt::format("counter {}", task), 1};
+  const char* const name = secure_getenv("TALLY_COUNTERS");
+  const Add add{fmt::format("{} {}", name != nullptr ? name : "counter", task), 1};
   const Get own{add.key};
   const Get stop{"stop"};
   for (std::int64_t count = 1;; ++count) {

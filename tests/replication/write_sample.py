@@ -1,4 +1,4 @@
-"""write_sample.py BIN: writes tally.tar.xz for tests/compat/VERSION/samples into the current directory.
+"""write_sample.py BIN: writes tally.tar.xz for tests/stored/VERSION/samples into the current directory.
 
 Its directory `a` has version 1, a snapshot and later entries. Its `backup` has version 2, and a numbering that has jumped."""
 

@@ -79,7 +79,7 @@ TEST_CASE("a snapshot of an earlier release is read") {
   os::ScratchDirectory scratch;
   const std::filesystem::path directory = std::filesystem::path(scratch.path()) / "data";
   create_directory(directory);
-  std::filesystem::copy_file(PICCOLO_COMPAT "/0.6.0/samples/snapshot.blob", directory / "state");
+  std::filesystem::copy_file(PICCOLO_STORED "/0.6.0/samples/snapshot.blob", directory / "state");
   RealWorld world({.handle_signals = false, .directory = directory});
   world.start(0, &loads_sample);
   world.run();

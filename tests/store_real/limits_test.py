@@ -1,12 +1,15 @@
-"""Loads of a real store near the limits of its manual. It has default settings, except for the quota and `request_timeout`."""
+"""limits_test.py PICCOLO: a real store takes loads near the limits of its manual. `./dev test-long store` runs this.
 
-import shutil
+The store has default settings, except for the quota and `request_timeout`."""
+
+import sys
 import unittest
 
 import redis
 
 from store import client_port, temporary_store
 
+PICCOLO = sys.argv.pop(1)
 MIB = 1 << 20
 QUOTA = f"quota_bytes = {8 * MIB}"
 ELEMENTS_MAX = 32768
@@ -15,7 +18,7 @@ ELEMENTS_MAX = 32768
 class Loads(unittest.TestCase):
     def start(self, settings=f"quota_bytes = {1024 * MIB}"):
         """Without a quota, the limits would depend on the machine's memory."""
-        self.store = self.enterContext(temporary_store(shutil.which("piccolo")))
+        self.store = self.enterContext(temporary_store(PICCOLO))
         self.store.settings = f'request_timeout = "60s"\n{settings}'
         self.start_member()
 

@@ -1,6 +1,6 @@
 #pragma once
 
-// Assertions for programs that must also build against earlier releases, without their test code.
+// Assertions for programs that must also build against an installed release, without its test code.
 
 #include <cstdio>
 #include <string>

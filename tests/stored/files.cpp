@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "../check.hpp"
+#include "check.hpp"
 #include "piccolo/core/atomic_file.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/record_log.hpp"
@@ -73,7 +73,7 @@ int main(int argc, char** argv) {
   if (argc != 3) return 2;
   const bool writes = std::string_view(argv[1]) == "write";
   RealOptions options;
-  options.folder = argv[2];
+  options.directory = argv[2];
   test::Checks check;
   RealWorld world(options);
   world.start(0, [&](Env& env) { return run(env, world, writes, check); });

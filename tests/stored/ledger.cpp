@@ -1,6 +1,6 @@
-// The state machine of samples/ledger.tar.xz, in two versions; $LEDGER_VERSION chooses one. Never
-// change its types or its behaviour. `ledger read-blob NAME` prints the content of a snapshot file
-// in the directory `blobs`.
+// The state machine of 0.6.0/samples/ledger.tar.xz, in two versions; $LEDGER_VERSION chooses one.
+// Never change its types or its behaviour. `ledger read-blob NAME` prints the content of a snapshot
+// file in the directory `blobs`.
 #include <iostream>
 #include <piccolo/net_real/real_world.hpp>
 #include <piccolo/replication.hpp>

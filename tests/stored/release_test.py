@@ -1,4 +1,4 @@
-"""release_test.py COMMIT NAME=PATH...: the programs, command lines, JSON keys and text files of a release still work."""
+"""release_test.py VERSION NAME=PATH...: the repro files, bundles, campaign logs and record logs of a release still open."""
 
 import json
 import shlex
@@ -9,14 +9,14 @@ import unittest
 
 from release import Workspace, records
 
-COMMIT, *PROGRAMS = sys.argv[1:]
+VERSION, *PROGRAMS = sys.argv[1:]
 
 
 class ReleaseTest(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
-        self.workspace = Workspace(COMMIT, PROGRAMS, self.enterContext(tempfile.TemporaryDirectory()))
+        self.workspace = Workspace(VERSION, PROGRAMS, self.enterContext(tempfile.TemporaryDirectory()))
         self.samples = self.workspace.path / "samples"
 
     def assert_contains(self, now, then, place):
@@ -36,14 +36,9 @@ class ReleaseTest(unittest.TestCase):
         else:
             self.assertEqual(now, then, place)
 
-    def test_command_lines_and_json_keys(self):
+    def test_the_commands_that_read_samples(self):
         problems = self.workspace.run_list("commands.txt")
-        if (self.workspace.path / "later_commands.txt").exists():
-            problems += self.workspace.run_list("later_commands.txt")
         self.assertFalse(problems, "\n" + "\n".join(problems))
-        promised = set((self.workspace.path / "keys.txt").read_text().splitlines())
-        self.assertTrue(promised)
-        self.assertEqual(sorted(promised - self.workspace.json_keys()), [])
 
     def test_campaign_logs_merge_to_the_same_result(self):
         results = sorted(self.samples.glob("*.merged.json"))

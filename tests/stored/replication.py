@@ -1,4 +1,4 @@
-"""Runs real members of a9fb6d2e/ledger.cpp on loopback, and talks to them as a client of 0.6.0 does.
+"""Runs real members of ledger.cpp on loopback, and talks to them as a client of 0.6.0 does.
 
 The manual does not describe the bytes between a client and a member. They follow service/replication/src/protocol.hpp of 0.6.0.
 Strings have one character for each byte, so that they can be compared with the JSON of the samples."""

@@ -1,6 +1,6 @@
 """replication_test.py LEDGER PICCOLO: the stored data, the protocols and the command line of a replicated state machine of 0.6.0.
 
-LEDGER is a9fb6d2e/ledger.cpp, with which 0.6.0 wrote a9fb6d2e/samples/ledger.tar.xz. That archive contains:
+LEDGER is ledger.cpp, with which 0.6.0 wrote 0.6.0/samples/ledger.tar.xz. That archive contains:
 
 * n1 and n2, with a snapshot of version 1. Their log continues with a session that expires, retries, the upgrade to version 2 and
   changes of the members. n2 ended with SIGKILL.
@@ -23,7 +23,7 @@ from rpc_wire import get_page
 from store import TIMEOUT, Store, address, client_port, temporary_store
 
 LEDGER, PICCOLO = sys.argv[1:]
-ARCHIVE = Path(__file__).resolve().parent / "a9fb6d2e/samples/ledger.tar.xz"
+ARCHIVE = Path(__file__).resolve().parent / "0.6.0/samples/ledger.tar.xz"
 MEMBERS = [1, 2, 3]
 ERRORS = {"not_upgraded": 4, "unknown_request": 5, "bad_request": 6, "too_large": 7, "other_application": 8,
           "session_expired": 10, "not_a_member": 13}

@@ -1,15 +1,13 @@
-"""rpc_identities_test.py SERVICE: a9fb6d2e/service.cpp exchanges identities with a client and a server of that release."""
+"""rpc_identities_test.py RPC_NODE: rpc_node.cpp exchanges identities with a client and a server of 0.6.0."""
 
 import signal
 import socket
 import sys
-import tempfile
 import unittest
-from pathlib import Path
 
 from rpc_wire import CREDIT, DATA, END, OPEN, REPLY, REQUEST, TIMEOUT, WireTest, frame, get_page, request
 
-SERVICE = sys.argv[1]
+NODE = sys.argv[1]
 
 
 def features(identity):
@@ -18,9 +16,6 @@ def features(identity):
 
 
 class IdentitiesTest(WireTest):
-    def setUp(self):
-        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
-
     def introduce(self, connection, open_requests, identity):
         """Returns the identity of the other side."""
         hello = self.greet(connection, open_requests, features(identity))
@@ -28,8 +23,7 @@ class IdentitiesTest(WireTest):
         return hello[26:26 + hello[25]].decode()
 
     def test_an_old_client(self):
-        port = int(self.start([SERVICE, "serve"], self.directory).stdout.readline())
-        self.assertTrue((self.directory / "serve/made").is_dir())
+        port = int(self.start([NODE, "identities", "serve"]).stdout.readline())
         for identity in ("n1", ""):
             self.assertEqual(self.introduce(socket.create_connection(("127.0.0.1", port)), 0, identity), "n2")
             self.send(request(REQUEST, 1, "Who", "80"))
@@ -40,7 +34,7 @@ class IdentitiesTest(WireTest):
 
     def test_readiness(self):
         """The metrics on 127.0.0.2 are ready after SIGHUP. Those on 127.0.0.3 have no function for readiness."""
-        server = self.start([SERVICE, "serve"], self.directory)
+        server = self.start([NODE, "identities", "serve"])
         port = int(server.stdout.readline())
         for host, path, code in [("127.0.0.2", "/readyz", 503), ("127.0.0.2", "/livez", 200), ("127.0.0.3", "/readyz", 200)]:
             self.assertEqual(get_page(host, port, path)[0], code, (host, path))
@@ -54,7 +48,7 @@ class IdentitiesTest(WireTest):
         with socket.create_server(("127.0.0.1", 0)) as listener:
             listener.settimeout(TIMEOUT)
             port = listener.getsockname()[1]
-            client = self.start([SERVICE, "call", str(port)], self.directory)
+            client = self.start([NODE, "identities", "call", str(port)])
             self.assertEqual(self.introduce(listener.accept()[0], 128, "127.0.0.1:1"), "n1")
             with self.assertRaises(EOFError, msg="a peer set must send nothing to another member"):
                 self.receive()

@@ -1,42 +1,42 @@
-// The C++ names that are new in e511854, in a program that says `using namespace`.
-// `service serve` and `service call PORT` are for rpc_test.py, and `service record` decodes old
-// bytes. Other arguments go to its world.
+// The node that the scripts rpc_*test.py talk to, over real sockets. Each script plays a client or
+// a server of a release, and checks the bytes that it exchanges with this node.
+//
+//   rpc_node PART serve       prints its port, and serves until it is stopped
+//   rpc_node PART call PORT   makes its calls, and fails unless it gets the expected replies
+//   rpc_node record           checks the encoding of a record
+//
+// PART is `calls`, `streams` or `identities`.
+
 #include <iostream>
 #include <map>
-#include <piccolo/core/changes.hpp>
-#include <piccolo/core/offload.hpp>
-#include <piccolo/core/serve_connections.hpp>
-#include <piccolo/core/with_grace.hpp>
-#include <piccolo/net_real/real_world.hpp>
-#include <piccolo/rpc/codec.hpp>
-#include <piccolo/rpc/error.hpp>
-#include <piccolo/rpc/options.hpp>
-#include <piccolo/rpc/peer.hpp>
-#include <piccolo/rpc/rpc.hpp>
-#include <piccolo/rpc/server.hpp>
-#include <piccolo/sim.hpp>
-#include <piccolo/tls/error.hpp>
-#include <piccolo/tls/tls.hpp>
+#include <piccolo/piccolo.hpp>
+#include <piccolo/real.hpp>
+#include <piccolo/rpc.hpp>
+#include <piccolo/tls.hpp>
 #include <set>
+#include <source_location>
 
 using namespace piccolo;
-using namespace piccolo::sim;
 using namespace std::chrono_literals;
 
-// A program's own names. No later release may make one of them ambiguous through these headers.
-int Peer, Server, Client, Channel, Session, Service, Request, Message, Codec, Retry, Pool, Mutex,
-    Semaphore, Workers, Metrics, Identity, Options, Raft, Router, http, grpc;
-int own_names() {
-  return Peer + Server + Client + Channel + Session + Service + Request + Message + Codec + Retry +
-         Pool + Mutex + Semaphore + Workers + Metrics + Identity + Options + Raft + Router + http +
-         grpc;
+void require(bool holds, std::source_location place = std::source_location::current()) {
+  if (!holds)
+    throw std::runtime_error("the check in line " + std::to_string(place.line()) + " failed");
 }
 
-template <class Condition>
-void must(const Condition& holds, const char* text) {
-  if (!holds) throw std::runtime_error(text);
+template <class T, class Code>
+bool fails(const Result<T>& result, Code code) {
+  return !result && result.error() == code;
 }
-#define MUST(...) must(__VA_ARGS__, "error: " #__VA_ARGS__)
+
+Task<void> nap(Env& env, Duration time) { co_await env.clock.sleep_for(time); }
+
+Task<void> finish(Scope& scope) {
+  scope.cancel();
+  co_await scope.join();
+}
+
+namespace calls {
 
 struct Put {
   static constexpr std::string_view name = "Put";
@@ -56,11 +56,18 @@ struct Who {  // has an encoding of its own
   using Reply = std::string;
   std::string greeting;
 };
+
+}  // namespace calls
+
 template <>
-struct piccolo::rpc::Codec<Who> {
-  static std::string encode(const Who& who) { return who.greeting; }
-  static Result<Who> decode(std::string_view bytes) { return Who{std::string(bytes)}; }
+struct piccolo::rpc::Codec<calls::Who> {
+  static std::string encode(const calls::Who& who) { return who.greeting; }
+  static Result<calls::Who> decode(std::string_view bytes) {
+    return calls::Who{std::string(bytes)};
+  }
 };
+
+namespace calls {
 
 // The guide recommends this encoding for records on disk, so these bytes are stored data.
 void check_record() {
@@ -92,11 +99,9 @@ void check_record() {
       "\x91\xf5\xf6\x39\x01\xf3\x1b\xff\xff\xff\xff\xff\xff\xff\xff\x01\x18\x18\x19\x03\xe8\xfb\x3f"
       "\xf8\0\0\0\0\0\0\x41k"
       "\x41\xff\x80\x81\x03\x82\x01\x41v\x82\x01\x02\x81\x04\xa1\x41m\x05\x82\x06\x07"sv;
-  MUST(rpc::Codec<Record>::decode(bytes) == record);
-  MUST(rpc::Codec<Record>::encode(record) == bytes);
+  require(rpc::Codec<Record>::decode(bytes) == record);
+  require(rpc::Codec<Record>::encode(record) == bytes);
 }
-
-Task<void> nap(Env& env, Duration time) { co_await env.clock.sleep_for(time); }
 
 void add_handlers(Env& env, rpc::Server& server) {
   server.on<Put>([](const Put& put) -> Result<int> {
@@ -110,130 +115,7 @@ void add_handlers(Env& env, rpc::Server& server) {
   });
 }
 
-Task<void> greet(tls::Tls& secure, Stream plain) {
-  auto stream = co_await secure.accept(std::move(plain));
-  if (stream) co_await stream->write_line("hello");
-}
-
-Task<void> node(Env& env, tls::Identity identity) {
-  tls::Tls secure(env, identity, tls::Clients::certified);
-  MUST(secure.replace(identity));
-  rpc::Server server(env, secure.acceptor(),
-                     {.silence_timeout = 5s,
-                      .message_bytes_max = 1000,
-                      .retry = 10ms,
-                      .retry_max = 1s,
-                      .connections_max = 8,
-                      .requests_per_connection_max = 8,
-                      .requests_max = 16,
-                      .memory_bytes_max = 1 << 20});
-  add_handlers(env, server);
-  MUST(server.connections() + server.open_requests() + server.memory_bytes() == 0);
-  Scope scope(env.executor);
-  scope.spawn(serve_connections(
-      env, Endpoint(Address(), 7001),
-      [&secure](Stream plain) { return greet(secure, std::move(plain)); }, 8));
-  co_await server.run(Endpoint(Address(), 7000), 100ms);
-  co_await scope.join();
-  co_await with_grace(env.clock, 100ms, secure.flush());
-}
-
-Task<void> count_wake(Changes& changes, int& woken) {
-  const Result<void> waited = co_await changes.wait();
-  woken += waited.has_value();
-}
-
-Task<void> finish_when_canceled(Env& env) {
-  co_await nap(env, 1h);
-  const Result<void> brief = co_await with_grace(env.clock, 1s, env.clock.sleep_for(10ms));
-  const Result<void> endless = co_await with_grace(env.clock, 10ms, nap(env, 1h));
-  MUST(brief && !endless && endless.error() == std::errc::timed_out);
-}
-
-Task<void> use_parts(Env& env) {
-  auto work = [] { return 42; };
-  const Result<int> computed = co_await offload(env, work);
-  const Result<void> limited = co_await with_timeout(env.clock, 1ms, finish_when_canceled(env));
-  const auto first =
-      co_await race(env.executor, nap(env, 1h), env.clock.sleep_for(1h), nap(env, 1ms));
-  MUST(computed == 42 && !limited && limited.error() == std::errc::timed_out && first.index() == 2);
-  Changes changes;
-  int woken = 0;
-  Scope scope(env.executor);
-  for (int each = 0; each < 3; ++each) scope.spawn(count_wake(changes, woken));
-  co_await nap(env, 50ms);
-  changes.notify_one();
-  co_await nap(env, 50ms);
-  MUST(woken == 1);
-  changes.notify();
-  co_await scope.join();
-  MUST(woken == 3);
-}
-
-Task<void> client(Env& env, tls::Identity identity, bool& is_done) {
-  co_await use_parts(env);
-  tls::Tls secure(env, identity);
-  rpc::Peer peer(env, HostPort("n1", 7000), secure.connector("n1"));
-  Scope scope(env.executor);
-  scope.spawn(peer.run());
-  const Who who{"hello "};
-  const Put large{std::string(2000, 'k')};
-  const Wait wait{60'000};
-  const Result<std::string> named = co_await peer.insist(who, 2s);
-  const Result<int> refused = co_await peer.call(large, 2s);
-  const Result<void> late = co_await peer.call(wait, 100ms);
-  MUST(named == "hello c" && peer.is_connected());
-  MUST(!refused && refused.error() == rpc::Error::request_too_long &&
-       !rpc::may_have_been_executed(refused.error()));
-  MUST(!late && late.error() == std::errc::timed_out && rpc::may_have_been_executed(late.error()));
-  auto plain = co_await env.network.connect("n1", 7001);
-  auto stream = co_await secure.connect(std::move(plain.value()), "alias");
-  const auto line = co_await stream.value().read_line();
-  plain = co_await env.network.connect("n1", 7001);
-  stream = co_await secure.connect(std::move(plain.value()), "stranger");
-  MUST(line == "hello" && !stream && stream.error() == tls::Error::wrong_name &&
-       tls::is_tls_error(stream.error()));
-  scope.cancel();
-  co_await scope.join();
-  is_done = true;
-}
-
-void build(Simulation& simulation) {
-  const tls::Identity of_node = tls::simulated(simulation, {"n1", "alias", "10.0.0.1"}),
-                      of_client = tls::simulated(simulation, "c");
-  bool& is_done = simulation.keep<bool>(false);
-  simulation.add_node(simulation.add_host("n1"), "n1",
-                      [=](Env& env) { return node(env, of_node); });
-  simulation.add_client("c", [=, &is_done](Env& env) { return client(env, of_client, is_done); });
-  simulation.eventually("done", 10s, [&is_done] { return is_done; });
-}
-
-void only_compiled(Simulation& simulation, WorldDescription& world, ProcessId process) {
-  const auto text = [] { return std::string(); };
-  simulation.add_action(process, process);
-  simulation.allow_real_files();
-  simulation.allow_real_sockets();
-  simulation.allow_real_threads();
-  simulation.depends_on_timing(process);
-  simulation.ceases_to_depend_on_timing(process);
-  simulation.counts_itself("name");
-  simulation.known_alias("text", "alias");
-  simulation.hint(text);
-  simulation.remark(text);
-  simulation.observe("name", text);
-  world.read_config = [](std::string_view content,
-                         std::string_view) -> std::expected<std::string, std::string> {
-    return std::string(content);
-  };
-  [[maybe_unused]] const std::tuple names(
-      FaultKind::stop, FaultKind::action, PowerLoss::Extent::contents, &LinkFault::jitter,
-      &LinkFault::rare_jitter, &Observer::lookup_unanswered, tls::Clients::anyone,
-      tls::Clients::members, &rpc::Caller::address, &tls::Identity::authority,
-      &tls::Identity::certificate, &tls::Identity::key);
-  (void)tls::read_identity("ca.crt", "n1.crt", "n1.key");
-}
-
-Task<void> serve_for_real(Env& env) {
+Task<void> serve(Env& env) {
   rpc::Server server(env);
   add_handlers(env, server);
   Listener listener = env.network.listen(Endpoint(Address::v4(127, 0, 0, 1), 0)).value();
@@ -241,36 +123,214 @@ Task<void> serve_for_real(Env& env) {
   co_await server.run(std::move(listener), 5s);
 }
 
-Task<void> call_for_real(Env& env, std::uint16_t port) {
-  rpc::Peer peer(env, HostPort("127.0.0.1", port));
+Task<void> call(Env& env, std::uint16_t port) {
+  rpc::Client peer(env, HostPort("127.0.0.1", port));
   Scope scope(env.executor);
   scope.spawn(peer.run());
   const Put put{"k", 7};
   const Result<int> first = co_await peer.call(put, 20s);
   const Result<int> second = co_await peer.call(put, 20s);
-  MUST(first == 8 && !second && second.error() == rpc::Error::overloaded);
-  scope.cancel();
-  co_await scope.join();
+  require(first == 8 && !second && second.error() == rpc::Error::overloaded);
+  co_await finish(scope);
+}
+
+}  // namespace calls
+
+namespace streams {
+
+struct Who {
+  static constexpr std::string_view name = "Who";
+  using Reply = std::string;
+  int unused = 0;
+  auto fields() { return std::tie(unused); }
+};
+struct Count {  // a negative number: no end
+  static constexpr std::string_view name = "Count";
+  using ServerMessage = int;
+  int up_to = 0;
+  auto fields() { return std::tie(up_to); }
+};
+struct Sum {  // answers after the client's end
+  static constexpr std::string_view name = "Sum";
+  using ClientMessage = int;
+  using ServerMessage = int;
+  int first = 0;
+  auto fields() { return std::tie(first); }
+};
+struct Fill {
+  static constexpr std::string_view name = "Fill";
+  using ServerMessage = std::string;
+  std::size_t bytes = 0;
+  auto fields() { return std::tie(bytes); }
+};
+
+Task<void> count(Env& env, const Count& request, rpc::ServerStream<Count>& stream) {
+  for (int number = 1; number <= std::abs(request.up_to); ++number) {
+    const auto sent = co_await stream.send(number);
+    if (!sent) co_return;
+  }
+  if (request.up_to < 0) co_await nap(env, 1h);
+}
+Task<Result<void>> sum(const Sum& request, rpc::ServerStream<Sum>& stream) {
+  stream.use_grace();
+  for (int total = request.first;;) {
+    const auto number = co_await stream.receive();
+    if (fails(number, Errc::end_of_stream)) co_return co_await stream.send(total);
+    if (!number) co_return failure(number.error());
+    if (*number < 0) co_return failure(std::errc::permission_denied);
+    total += *number;
+  }
+}
+Task<void> fill(const Fill& request, rpc::ServerStream<Fill>& stream) {
+  const std::string text(request.bytes, 'x');
+  co_await stream.send(text);
+}
+void add_handlers(Env& env, rpc::Server& server) {
+  server.on<Who>(
+      [](const Who&, const rpc::Caller& caller) { return tls::peer_name(*caller.stream); });
+  server.on_stream<Count>([&env](const Count& request, rpc::ServerStream<Count>& stream) {
+    return count(env, request, stream);
+  });
+  server.on_stream<Sum>(&sum);
+  server.on_stream<Fill>(&fill);
+}
+
+Task<void> serve(Env& env) {
+  ReloadSignal reloads(env);
+  rpc::Server server(env);
+  add_handlers(env, server);
+  std::uint64_t reloaded = 0;
+  DurationHistogram times;
+  times.add(2ms, 3);
+  Listener listener = env.network.listen(Endpoint(Address::v4(127, 0, 0, 1), 0)).value();
+  // The same port on another address of the loopback is almost certainly free.
+  const Endpoint of_metrics(Address::v4(127, 0, 0, 2), listener.local_endpoint().port);
+  Scope scope(env.executor);
+  scope.spawn(serve_metrics(env, of_metrics, [&](MetricsWriter& metrics) {
+    metrics.number("reloads_total", "Reloads.", reloaded, {{"why", "a \"signal\""}});
+    metrics.flag("is_up", "Always.", true);
+    metrics.histogram("job_seconds", "Jobs.", times);
+    rpc::write_metrics(metrics, server);
+  }));
+  scope.spawn(server.run(std::move(listener), 10s));
+  std::cout << of_metrics.port << '\n' << std::flush;
+  for (;; ++reloaded) {
+    const auto signaled = co_await reloads.wait();
+    if (!signaled) break;
+    std::cout << "reloaded\n" << std::flush;
+  }
+  co_await finish(scope);
+}
+
+// `is_old`: the server has no streams.
+Task<void> call(Env& env, std::uint16_t port, bool is_old) {
+  rpc::Client peer(env, HostPort("127.0.0.1", port));
+  Scope scope(env.executor);
+  scope.spawn(peer.run());
+  rpc::ClientStream stream(peer, Sum{5}, 60s);
+  co_await stream.send(7);
+  stream.finish();
+  const auto first = co_await stream.receive();
+  const auto second = co_await stream.receive();
+  const auto end = co_await stream.receive();
+  require(is_old ? fails(end, rpc::StreamError::streams_not_supported) &&
+                       !rpc::may_have_been_executed(end.error())
+                 : first == 12 && second == 1000 && fails(end, rpc::StreamError::drained));
+  co_await finish(scope);
+}
+
+}  // namespace streams
+
+namespace identities {
+
+struct Who {
+  static constexpr std::string_view name = "Who";
+  using Reply = std::string;  // "SERVER<CALLER"
+  int unused = 0;
+  static constexpr std::array field_names{"unused"};
+  auto fields() { return std::tie(unused); }
+};
+struct Pour {
+  static constexpr std::string_view name = "Pour";
+  using ServerMessage = std::string;
+  int count = 0;
+  auto fields() { return std::tie(count); }
+};
+
+Task<void> pour(const Pour& request, rpc::ServerStream<Pour>& stream) {
+  const std::string message(200'000, 'p');
+  for (int each = 0; each < request.count; ++each) co_await stream.send(message);
+}
+void add_who(rpc::Server& server, const std::string& own) {
+  server.on<Who>([own](const Who&, const rpc::Caller& caller) {
+    return own + "<" + std::string(caller.identity);
+  });
+}
+Task<void> serve(Env& env) {
+  ReloadSignal reloads(env);
+  rpc::Server server(env);
+  server.set_identity("n2");
+  add_who(server, "n2");
+  server.on_stream<Pour>(&pour);
+  bool is_ready = false;
+  Scope scope(env.executor);
+  Listener listener = env.network.listen(Endpoint(Address::v4(127, 0, 0, 1), 0)).value();
+  // The same port on other addresses of the loopback is almost certainly free.
+  const std::uint16_t port = listener.local_endpoint().port;
+  scope.spawn(serve_metrics(
+      env, Endpoint(Address::v4(127, 0, 0, 2), port), [](MetricsWriter&) {},
+      [&] { return is_ready; }));
+  scope.spawn(serve_metrics(env, Endpoint(Address::v4(127, 0, 0, 3), port), [](MetricsWriter&) {}));
+  scope.spawn(server.run(std::move(listener), 1s));
+  std::cout << port << '\n' << std::flush;
+  const auto signaled = co_await reloads.wait();
+  is_ready = signaled.has_value();
+  std::cout << "ready\n" << std::flush;
+  co_await nap(env, 1h);
+  co_await finish(scope);
+}
+
+Task<void> call(Env& env, std::uint16_t port) {
+  PeerOptions options(7000, {{"127.0.0.1", port}});
+  options.identity = "n1";
+  options.timing.retry = options.timing.retry_max = 50ms;
+  rpc::PeerSet peers(env, options);
+  Scope scope(env.executor);
+  scope.spawn(peers.run());
+  const std::shared_ptr<rpc::Peer> peer = peers.find({"127.0.0.1", port});
+  const auto reply = co_await peer->call(Who(), 60s);
+  require(reply == "ok" && peer->identity() == "127.0.0.1:" + std::to_string(port));
+  rpc::ClientStream stream(*peer, Pour{1}, 60s);
+  const auto message = co_await stream.receive();
+  require(message == "p");
+  co_await finish(scope);
+}
+
+}  // namespace identities
+
+Task<void> serve(Env& env, std::string_view part) {
+  if (part == "calls") return calls::serve(env);
+  return part == "streams" ? streams::serve(env) : identities::serve(env);
+}
+
+Task<void> call(Env& env, std::string_view part, std::uint16_t port, bool is_old) {
+  if (part == "calls") return calls::call(env, port);
+  return part == "streams" ? streams::call(env, port, is_old) : identities::call(env, port);
 }
 
 int main(int argc, char** argv) try {
-  const std::string_view mode = argc > 1 ? argv[1] : "";
-  if (mode == "record") {
-    check_record();
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  if (words.at(0) == "record") {
+    calls::check_record();
     return 0;
   }
-  if (mode != "serve" && mode != "call") return sim::run(argc, argv, &build);
+  const std::string& mode = words.at(1);
+  const auto port = static_cast<std::uint16_t>(mode == "serve" ? 0 : std::stoi(words.at(2)));
   hold_signals();
-  RealOptions options;
-  options.workers = 1;
-  options.handle_signals = true;
-  RealWorld world(options);
-  if (mode == "serve") {
-    world.start(0, &serve_for_real);
-  } else {
-    const auto port = static_cast<std::uint16_t>(std::stoi(argv[2]));
-    world.start(0, [port](Env& env) { return call_for_real(env, port); });
-  }
+  RealWorld world{RealOptions()};
+  world.start(0, [&](Env& env) {
+    return mode == "serve" ? serve(env, words[0]) : call(env, words[0], port, mode == "call-old");
+  });
   world.run();
 } catch (const std::exception& error) {
   std::cerr << error.what() << '\n';

@@ -1,15 +1,13 @@
-"""rpc_streams_test.py CLUSTER: 1082bb4c/cluster.cpp exchanges the bytes of streams with a client and a server of that release."""
+"""rpc_streams_test.py RPC_NODE: rpc_node.cpp exchanges the bytes of streams with a client and a server of 0.5.0."""
 
 import signal
 import socket
 import sys
 import unittest
-from pathlib import Path
 
 from rpc_wire import CREDIT, DATA, END, ERROR, GOODBYE, OPEN, REPLY, REQUEST, TIMEOUT, WireTest, frame, get_page, request
 
-CLUSTER = sys.argv[1]
-DIRECTORY = Path(__file__).with_name("1082bb4c")
+NODE = sys.argv[1]
 METRICS = ['reloads_total{why="a \\"signal\\""} 1', "# TYPE reloads_total counter", "# TYPE is_up gauge", "is_up 1",
            "job_seconds_count 3", 'job_seconds_bucket{le="+Inf"} 3', "rpc_server_connections 1", "rpc_server_open_streams 1",
            "rpc_server_open_requests 0", 'rpc_server_calls_total{request="Who"} 1',
@@ -18,7 +16,7 @@ METRICS = ['reloads_total{why="a \\"signal\\""} 1', "# TYPE reloads_total counte
 
 class StreamsTest(WireTest):
     def test_an_old_client(self):
-        server = self.start([CLUSTER, "serve"], DIRECTORY)
+        server = self.start([NODE, "streams", "serve"])
         port = int(server.stdout.readline())
         self.greet(socket.create_connection(("127.0.0.1", port)), 0)
         self.send(request(OPEN, 1, "Count", "81 02"))
@@ -54,7 +52,7 @@ class StreamsTest(WireTest):
     def accept(self, mode, features):
         with socket.create_server(("127.0.0.1", 0)) as listener:
             listener.settimeout(TIMEOUT)
-            client = self.start([CLUSTER, mode, str(listener.getsockname()[1])], DIRECTORY)
+            client = self.start([NODE, "streams", mode, str(listener.getsockname()[1])])
             self.greet(listener.accept()[0], 128, features)
         return client
 

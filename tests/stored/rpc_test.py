@@ -1,11 +1,11 @@
-"""rpc_test.py SERVICE: e511854/service.cpp exchanges the bytes of RPC version 1 with a client and a server of that release."""
+"""rpc_test.py RPC_NODE: rpc_node.cpp exchanges the bytes of RPC version 1 with a client and a server of 0.4.0."""
 
 import socket
 import subprocess
 import sys
 import unittest
 
-SERVICE = sys.argv[1]
+NODE = sys.argv[1]
 TIMEOUT = 60  # seconds
 HELLO = b"piccolo-rpc\1".hex()
 REQUEST, REPLY, ERROR, CANCEL, HEARTBEAT, GOODBYE = (f"{kind:02x}" for kind in range(1, 7))
@@ -34,7 +34,7 @@ class RpcTest(unittest.TestCase):
     """Frames are in hexadecimal. docs/reference/rpc-protocol.md describes them."""
 
     def start(self, *words):
-        program = self.enterContext(subprocess.Popen([SERVICE, *words], stdout=subprocess.PIPE))
+        program = self.enterContext(subprocess.Popen([NODE, "calls", *words], stdout=subprocess.PIPE))
         self.addCleanup(program.kill)
         return program
 

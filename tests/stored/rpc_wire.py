@@ -38,8 +38,8 @@ def get_page(host, port, path):
 class WireTest(unittest.TestCase):
     """Frames are in hexadecimal. How frames split a stream is not promised."""
 
-    def start(self, command, directory):
-        program = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, cwd=directory))
+    def start(self, command):
+        program = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE))
         self.addCleanup(program.kill)
         return program
 

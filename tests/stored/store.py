@@ -148,7 +148,7 @@ class Store:
 @contextmanager
 def temporary_store(program: str, kind: type[Store] = Store) -> Iterator[Store]:
     """The ports are fixed, so this waits for the tests of other build directories."""
-    lock_path = Path(tempfile.gettempdir()) / f"piccolo-compat-{os.getuid()}.lock"
+    lock_path = Path(tempfile.gettempdir()) / f"piccolo-stored-{os.getuid()}.lock"
     with tempfile.TemporaryDirectory() as root, open(lock_path, "ab") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         store = kind(program, Path(root))

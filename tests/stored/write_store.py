@@ -1,4 +1,4 @@
-"""write_store.py COMMIT PICCOLO: writes COMMIT/samples/store.tar.xz with the `piccolo` of that commit.
+"""write_store.py VERSION PICCOLO: writes VERSION/samples/store.tar.xz with the `piccolo` of that release.
 
 The archive has the data directories n1, n2 and n3, `backup`, and their content in expected.json. Each directory has a snapshot
 and later entries: of several terms, with all kinds of writes and with changes of the members. n3 got its snapshot from a
@@ -158,7 +158,7 @@ def fill(store: Store) -> dict[str, Any]:
             "store replies": early + late, "backup replies": early}
 
 
-def main(commit: str, piccolo: str) -> None:
+def main(version: str, piccolo: str) -> None:
     with temporary_store(piccolo) as store:
         store.settings = 'log_bytes = 16777216\nrequest_timeout = "30s"\nleader_timeout = "1s"'
         (store.root / "expected.json").write_text(json.dumps(fill(store)))
@@ -169,7 +169,7 @@ def main(commit: str, piccolo: str) -> None:
         for member in (1, 2, 3):  # the late requests must be replayed
             snapshots = b"".join(file.read_bytes() for file in (store.root / f"n{member}/snapshots").iterdir())
             assert b"early:" in snapshots and b"late:" not in snapshots
-        archive = Path(__file__).resolve().parent / commit / "samples/store.tar.xz"
+        archive = Path(__file__).resolve().parent / version / "samples/store.tar.xz"
         archive.parent.mkdir(exist_ok=True)
         subprocess.run(["tar", "cJf", archive, "--owner=0", "--group=0", "--numeric-owner",
                         "n1", "n2", "n3", "backup", "expected.json"], cwd=store.root, check=True)

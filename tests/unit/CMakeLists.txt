@@ -52,6 +52,3 @@ piccolo_command_test("unit:task: awaiting another library names the cure" COMMAN
   EXIT_CODE 1 OUTPUT "error: [^\n]*can only await a Task or an operation of Piccolo")
 piccolo_command_test("unit:task: awaiting a named task names the cure" COMMAND ${compile_await} -DNAMED
   EXIT_CODE 1 OUTPUT "error: [^\n]*a task is awaited only once")
-
-piccolo_command_test("unit:a program's own overloads win" COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only
-  -I${PROJECT_SOURCE_DIR}/core/include ${CMAKE_CURRENT_SOURCE_DIR}/compile/own_overloads.cpp EXIT_CODE 0 OUTPUT "^$")

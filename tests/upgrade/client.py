@@ -8,11 +8,8 @@ import time
 
 MEMBERS = ["n1", "n2", "n3"]
 CLIENTS, STEPS = 2, 300
-with open("release", encoding="utf-8") as file:
-    RELEASE = file.read().strip()
-HAS_SCRIPTS = RELEASE != "b283275"
-HAS_COLLECTIONS = RELEASE not in ("b283275", "70d03fb")
-NEW_COMMAND = "HSET {0} field value" if HAS_SCRIPTS else "SET {0} {0} EX 100000"
+# The previous release has all commands, so its members count as new too. When a release adds a command, put that one here.
+NEW_COMMAND = "HSET {0} field value"
 NEW_IN_INFO = "\nmax_request_bytes:"  # a member with this line has NEW_COMMAND, and so counts as new
 
 
@@ -32,8 +29,8 @@ class Member:
         return self.reply()
 
     def set(self, key, value):
-        """If there are scripts, one in three writes is a script, and one is a script that fails after its write."""
-        end = random.choice([None, "", ";error('halfway')"]) if HAS_SCRIPTS else None
+        """One in three writes is a script, and one is a script that fails after its write."""
+        end = random.choice([None, "", ";error('halfway')"])
         try:
             self.ask(f"SET {key} {value}" if end is None else f"EVAL redis.call('SET',KEYS[1],ARGV[1]){end} 1 {key} {value}")
         except ErrorReply as error:
@@ -140,8 +137,7 @@ def work():
                     if any(NEW_IN_INFO not in info for info in ask_all("INFO")):
                         print("@fail versions: a new command worked while an old member runs")
                 print("@acked keys", name)
-                if HAS_COLLECTIONS:
-                    add_element(member, name)
+                add_element(member, name)
                 use_register(member, name)
                 time.sleep(0.1)
         except OSError:
@@ -158,11 +154,9 @@ def read():
         while "role:leader" not in member.ask("INFO"):
             ask_all(f"MEMBER LEAD {host}:19919")
             time.sleep(0.5)
-        everywhere &= set(member.ask("KEYS *" if HAS_SCRIPTS else "MGET " + " ".join(keys)))
-        if HAS_COLLECTIONS:
-            elements &= read_elements(member)
-    if HAS_COLLECTIONS:
-        print("@has elements", *sorted(elements))
+        everywhere &= set(member.ask("KEYS *"))
+        elements &= read_elements(member)
+    print("@has elements", *sorted(elements))
     if try_new_command(member, "last") != all(Member(host).is_new() for host in MEMBERS):
         print("@fail versions: new commands must work if, and only if, all members are new")
     print("@has keys", *sorted(everywhere))
