@@ -6,6 +6,14 @@ test_slow() { run_tests --slow; }
 
 test_lint() { lint --all; }
 
+# test_old_examples [EXAMPLE...]
+test_old_examples() {
+    need git patch libgmock-dev
+    rm -rf build/old-examples
+    install_product "$PWD/build/old-examples"
+    tests/upgrade/examples "$previous_release" build/old-examples "$@"
+}
+
 # seeds_of_commit COUNT: a range of seeds that depends on HEAD, so that each commit tries new ones, and a run can be repeated.
 seeds_of_commit() {
     local commit
