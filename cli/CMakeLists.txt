@@ -26,6 +26,7 @@ function(piccolo_add_cli target store_lacks run_lacks)
 endfunction()
 
 piccolo_add_cli(piccolo "${piccolo_store_missing}" "${piccolo_piccolo-run_missing}")
+piccolo_reuse_headers(piccolo)
 add_executable(piccolo::piccolo ALIAS piccolo)
 if(NOT PROJECT_IS_TOP_LEVEL)
   set_target_properties(piccolo PROPERTIES EXCLUDE_FROM_ALL ON)
@@ -35,7 +36,7 @@ if(PROJECT_IS_TOP_LEVEL)
   piccolo_add_cli(piccolo_without_store liblua5.1-0-dev libzydis-dev)
   set_target_properties(piccolo_without_store PROPERTIES EXCLUDE_FROM_ALL ON OUTPUT_NAME piccolo
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/without_store)
-  target_compile_options(piccolo_without_store PRIVATE -O0)
+  piccolo_do_not_optimise(piccolo_without_store)
 endif()
 # clang-tidy reports exceptions that leave main() if it sees where they come from.
 set_source_files_properties(src/main.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

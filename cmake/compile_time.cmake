@@ -7,9 +7,10 @@ function(piccolo_reuse_from target owner)
   endif()
 endfunction()
 
-# piccolo_reuse_headers(target) gives the precompiled header to a target that links fmt. Position-independent code needs its own.
-# Without unity builds there is none, so that a missing include is an error.
+# piccolo_reuse_headers(target [UNOPTIMISED]) gives the precompiled header to a target that links fmt. Position-independent code needs
+# its own header, and so does code that is compiled with -O0. Without unity builds there is none, so that a missing include is an error.
 function(piccolo_reuse_headers target)
+  cmake_parse_arguments(PARSE_ARGV 1 arg UNOPTIMISED "" "")
   if(NOT PICCOLO_UNITY)
     return()
   endif()
@@ -18,11 +19,17 @@ function(piccolo_reuse_headers target)
   if(is_pic)
     set(headers piccolo_pic_headers)
   endif()
+  if(arg_UNOPTIMISED)
+    string(APPEND headers _unoptimised)
+  endif()
   if(NOT TARGET ${headers})
     file(CONFIGURE OUTPUT headers.cpp CONTENT "")
     add_library(${headers} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
     if(is_pic)
       piccolo_make_position_independent(${headers})
+    endif()
+    if(arg_UNOPTIMISED)
+      target_compile_options(${headers} PRIVATE -O0)
     endif()
     target_link_libraries(${headers} PRIVATE piccolo_options fmt::fmt)
     target_precompile_headers(${headers} PRIVATE <algorithm> <charconv> <chrono> <coroutine> <deque> <expected> <filesystem>
@@ -34,10 +41,16 @@ function(piccolo_reuse_headers target)
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-error=invalid-pch;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
 endfunction()
 
+# Compiles a target that links fmt with -O0, and with the precompiled header for that level.
+function(piccolo_do_not_optimise target)
+  target_compile_options(${target} PRIVATE -O0)
+  piccolo_reuse_headers(${target} UNOPTIMISED)
+endfunction()
+
 # piccolo_optimise_less(target [RELEASE -Olevel] [UNITS_OF source...])
 # compiles a target, or its translation units with these sources, with this level in an optimised build with g++, and with -O0 under
-# the address sanitizer. Call it after piccolo_in_pieces. -Og takes about 60 % of the time of -O3, and -O0 under the sanitizer half of
-# that of -O1.
+# the address sanitizer. Call it after piccolo_in_pieces and piccolo_reuse_headers. -Og takes about 60 % of the time of -O3, and -O0
+# under the sanitizer half of that of -O1.
 function(piccolo_optimise_less target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "RELEASE" "UNITS_OF")
   if(PICCOLO_SANITIZE MATCHES address)
@@ -55,10 +68,14 @@ function(piccolo_optimise_less target)
   else()
     return()
   endif()
+  get_target_property(headers ${target} PRECOMPILE_HEADERS_REUSE_FROM)
+  if(headers MATCHES "_unoptimised$")
+    set(skips_headers OFF)
+  endif()
   if(NOT "UNITS_OF" IN_LIST ARGN)
     target_compile_options(${target} PRIVATE ${options})
-    if(skips_headers)
-      set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+    if(skips_headers AND headers)
+      piccolo_reuse_headers(${target} UNOPTIMISED)
     endif()
   endif()
   foreach(unit IN LISTS arg_UNITS_OF)

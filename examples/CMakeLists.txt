@@ -29,9 +29,19 @@ foreach(target IN ITEMS bank bank_pay bank_world counter gateway gateway_web gat
   endif()
 endforeach()
 
-foreach(target IN ITEMS gateway_node journal_node)  # only their command lines
-  piccolo_optimise_less(${target} RELEASE -O0)
+# About a third of the time to compile one of these goes into the standard headers. The gateway must include the Asio bridge first.
+foreach(target IN ITEMS bank bank_pay bank_world counter hello journal journal_world leases leases_follow leases_subscriber leases_world
+    tickets zoo asio raft registry_world)
+  if(TARGET ${target} AND PICCOLO_SANITIZE)
+    piccolo_reuse_headers(${target} UNOPTIMISED)
+  elseif(TARGET ${target})
+    piccolo_reuse_headers(${target})
+  endif()
 endforeach()
+
+# These are only command lines.
+target_compile_options(gateway_node PRIVATE -O0)
+piccolo_do_not_optimise(journal_node)
 
 # The target `examples` builds them all.
 add_custom_target(examples)

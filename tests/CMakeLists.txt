@@ -212,8 +212,14 @@ set_property(DIRECTORY PROPERTY LABELS component:examples)  # the tests below
 foreach(target IN ITEMS piccolo_netns storage_states storage_live store_files store_bare_server wires page_intruder
     address_world crashing_world crash_states list_image raft_explore)
   if(TARGET ${target})
-    piccolo_optimise_less(${target} RELEASE -Og)
     piccolo_reuse_headers(${target})
+    piccolo_optimise_less(${target} RELEASE -Og)
+  endif()
+endforeach()
+# Programs that their directories compile with -O0.
+foreach(target IN ITEMS wayward_worlds node_cluster blocking_node blocking_world store_real service_subject)
+  if(TARGET ${target})
+    piccolo_reuse_headers(${target} UNOPTIMISED)
   endif()
 endforeach()
 foreach(target IN ITEMS store_files store_bare_server wires page_intruder crash_states list_image store_real piccolo_no_sync

@@ -14,7 +14,7 @@ set_tests_properties("docs:the site" PROPERTIES LABELS docs TIMEOUT 300 COST 15)
 
 add_executable(docs_snippets snippets.cpp)
 target_link_libraries(docs_snippets PRIVATE piccolo_options fast_linker piccolo::rpc piccolo::tls piccolo::sim piccolo::net_real)
-target_compile_options(docs_snippets PRIVATE -O0)
+piccolo_do_not_optimise(docs_snippets)
 piccolo_command_test("docs:the snippets with TLS" COMMAND docs_snippets sim --scenario calm --duration 5s --seeds 1..3 --shard none
   EXIT_CODE 0 OUTPUT "all 3 seeds passed")
 piccolo_command_test("docs:the snippet with a thread" COMMAND docs_snippets inbox EXIT_CODE 0 OUTPUT "^")

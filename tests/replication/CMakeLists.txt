@@ -8,6 +8,7 @@ target_include_directories(replication_tests PRIVATE ${PROJECT_SOURCE_DIR}/servi
 # Optimised as users would, because some bugs of a compiler's coroutines only show then.
 add_executable(tally_node tally_node.cpp)
 target_link_libraries(tally_node PRIVATE piccolo_options fast_linker piccolo::replication piccolo::net_real)
+piccolo_reuse_headers(tally_node)
 piccolo_optimise_less(tally_node RELEASE -O2)
 add_test(NAME replication:real COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/real_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_test(NAME replication:misuse COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/misuse_test.py ${CMAKE_CXX_COMPILER})

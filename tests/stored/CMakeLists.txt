@@ -15,7 +15,7 @@ endfunction()
 function(stored_program name)
   add_executable(stored_${name} ${name}.cpp)
   target_link_libraries(stored_${name} PRIVATE piccolo_options fast_linker ${ARGN})
-  target_compile_options(stored_${name} PRIVATE -O0)
+  piccolo_do_not_optimise(stored_${name})
 endfunction()
 
 stored_test("each format has a sample" formats_test.py)
