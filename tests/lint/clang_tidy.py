@@ -1,13 +1,15 @@
 """Chooses the runs of clang-tidy that cover some C++ files, and carries them out. For linters.py.
 
-Most of clang-tidy's time goes into the included headers, so it gets the build's whole unity files. A source is checked in the
-unit that compiles it, and a header in one unit that includes it. A file that no unit reads is checked alone.
+Much of clang-tidy's time goes into the included headers, so the sources that the build compiles in one unity file are checked
+together. That unit is first narrowed to the sources that need a check. A header is checked in one unit that includes it. A file
+that no unit reads is checked alone.
 """
 
+import hashlib
 import re
 import shutil
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import database
@@ -28,11 +30,15 @@ _LOCATION = re.compile(r"(.+?):\d+:\d+: ")
 
 @dataclass(frozen=True)
 class Run:
-    """One run of clang-tidy. `marker` exists if it has passed before, and is None if its file cannot be preprocessed."""
+    """One run of clang-tidy. `marker` exists if it has passed before, and is None if its file cannot be preprocessed.
+
+    `fallback` checks the whole unit. It replaces this run if the narrowed unit does not compile, because a source can rely on
+    what an earlier one includes."""
 
     file: Path
     arguments: list[str]
     marker: Path | None
+    fallback: "Run | None" = None
 
     def has_passed(self) -> bool:
         return self.marker is not None and self.marker.exists()
@@ -57,7 +63,8 @@ class Tidy:
         sources = [file for file in files if file.suffix in SOURCE_SUFFIXES]
         headers = [file for file in files if file.suffix not in SOURCE_SUFFIXES]
         unit_of = {source: self._unit_of.get(source) or self._alone(source) for source in sources}
-        chosen = list(dict.fromkeys(unit_of.values()))
+        whole_of = {self._narrowed(unit, sources): unit for unit in dict.fromkeys(unit_of.values())}
+        chosen = list(whole_of)
         candidates = list(dict.fromkeys([*chosen, *self._unit_of.values()])) if headers else chosen
         read = files_read_by_each(candidates)
         for header in headers:
@@ -72,10 +79,13 @@ class Tidy:
             elif not any(unit in chosen for unit in readers):
                 chosen.append(min(readers, key=lambda unit: len(read[unit.file])))
         runs = [self._run(unit.file, unit, read) for unit in chosen]
+        for at, (narrowed, whole) in enumerate(whole_of.items()):
+            if narrowed != whole:
+                runs[at] = replace(runs[at], fallback=self._run(whole.file, whole, read))
         # This check reads only the main file of a translation unit, so it finds nothing in a unity file.
         return runs + [
-            self._run(source, unit, read, "--checks=-*,misc-unused-using-decls") for source, unit in unit_of.items()
-            if source != unit.file and _contains(source, _USING_DECLARATION)
+            self._run(source, unit, read, "--checks=-*,misc-unused-using-decls") for unit in whole_of for source in unit.sources
+            if source != unit.file and source in sources and _contains(source, _USING_DECLARATION)
         ]
 
     def check(self, run: Run) -> str:
@@ -85,6 +95,8 @@ class Tidy:
         # After an error in an inherited .clang-tidy file, clang-tidy goes on without that file.
         if "Error parsing" in done.stderr or done.returncode not in (0, 1) or (done.returncode == 1 and not diagnostics):
             return f"{TIDY} failed on {run.file} with exit code {done.returncode}:\n{done.stdout}{done.stderr}"
+        if run.fallback and any("[clang-diagnostic-error]" in text for text in diagnostics):
+            return self.check(run.fallback)
         # Not with --exclude-header-filter: it sees a path as it was included, such as `tests/harness/../catch.hpp`.
         findings = "".join(
             text for text in diagnostics if _location(text) not in self._exempt or "[clang-diagnostic-error]" in text
@@ -100,6 +112,18 @@ class Tidy:
         arguments = ["--quiet", f"--config-file={settings[0]}", *options, str(file), "--", *unit.flags(), "-w"]
         marker = self._passes.marker(file, arguments, read[unit.file].union(settings)) if unit.file in read else None
         return Run(file, arguments, marker)
+
+    def _narrowed(self, unit: Command, sources: list[Path]) -> Command:
+        """The unit without its sources that are not in `sources`."""
+        kept = [source for source in unit.sources if source in sources]
+        if kept == unit.sources:
+            return unit
+        # The name does not depend on the checkout's path, so that clones share their passes.
+        name = hashlib.sha256(repr([str(each.relative_to(self._root)) for each in kept]).encode()).hexdigest()[:16]
+        file = self._build / "Unity" / f"{name}.cxx"
+        file.parent.mkdir(exist_ok=True)
+        file.write_text("".join(f'// NOLINTNEXTLINE(bugprone-suspicious-include)\n#include "{each}"\n' for each in kept), "utf-8")
+        return Command(file, unit.directory, (*unit.arguments[:-1], str(file)))
 
     def _settings(self, file: Path) -> list[Path]:
         """The project's .clang-tidy files above a file, the nearest first."""

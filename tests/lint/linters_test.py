@@ -109,6 +109,15 @@ class Linters(unittest.TestCase):
             ("new_test.cpp", "modernize-use-nullptr"),
         ])
 
+    def test_a_unit_is_narrowed_to_the_sources_that_need_a_check(self):
+        self.write({"core/a.cpp": BAD_CXX + "using Number = int;\n", "core/b.cpp": "int b = 0;\n", "core/c.cpp": "int* c = 0;\n",
+                    "core/d.cpp": "Number d = 0;\n"})
+        self.set_compiled([f"core/{name}.cpp" for name in "abcd"])
+        self.lint(0, "core/b.cpp")
+        self.assertEqual(re.findall(r"(\w+)\.cpp:\d+:\d+: error", self.lint(1, "core/b.cpp", "core/c.cpp")), ["c"])
+        # This source does not compile without an earlier one, so its whole unit is checked.
+        self.assertEqual(re.findall(r"(\w+)\.cpp:\d+:\d+: error", self.lint(1, "core/d.cpp")), ["a", "c"])
+
     def test_a_header_is_checked_in_one_unit_with_its_own_settings(self):
         self.write({name: '#include "../core/new.hpp"\n' for name in ("core/a.cpp", "core/b.cpp", "tests/new_test.cpp")})
         self.write({"core/new.hpp": "inline bool chained(int a) { return 1 == a == 3; }\n"})
