@@ -1,7 +1,7 @@
 """write_samples.py VERSION NAME=PATH...: writes VERSION/samples with the programs of that release.
 
-It runs VERSION/write_samples.txt, and then checks that VERSION/commands.txt passes with these programs. It adds only the files that
-are missing, because a sample never changes."""
+It runs VERSION/write_samples.txt, and then checks that VERSION/commands.txt passes with these programs. It adds only
+the files that are missing, because a sample never changes."""
 
 import shutil
 import sys
