@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Finds bugs that compilers accept in programs for Piccolo: uses of co_await that g++ 12 miscompiles, and code that makes
+"""Finds bugs that compilers accept in programs for Piccolo: uses of co_await that g++ 16 miscompiles, and code that makes
 two runs of one seed differ. docs/guide/lint.md explains the rules. Findings: exit code 1. Usage errors: 2.
 
 Warnings leave the exit code at 0, unless you pass --warnings-as-errors.
@@ -28,7 +28,7 @@ CXX = (".cpp", ".hpp", ".h", ".cc", ".cxx", ".hh", ".hxx", ".ipp", ".inl")
 
 def check(source, headers):
     """(line, rule) of each finding. headers: the project's own headers that this file includes."""
-    return without_exempt(source, rules_await.check(source, headers) + rules_determinism.check(source, headers))
+    return without_exempt(source, rules_await.check(source) + rules_determinism.check(source, headers))
 
 
 def without_exempt(source, findings):
@@ -93,6 +93,9 @@ def main():
     parser.add_argument("files", metavar="FILE", nargs="+", type=Path)
     arguments = parser.parse_args()
     for rule in arguments.allow:
+        if rule.startswith("await-") and rule not in RULES:
+            parser.error(f"`{rule}` is not a rule: remove it from ALLOW in piccolo_lint(), or from --allow."
+                         f" The rules for co_await are {', '.join(rules_await.RULES)}, and what they find is unsafe with g++ 16")
         if rule not in RULES | rules_fields.RULES:
             parser.error(f"--allow: `{rule}` is not a rule; use one of {', '.join(sorted(RULES | rules_fields.RULES))}")
     for file in arguments.files:

@@ -1,181 +1,193 @@
-"""g++ 12 silently miscompiles co_await in several places. One rule avoids them all: co_await stands alone."""
+"""Finds the uses of co_await that g++ 16 miscompiles, and coroutines that capture.
+
+g++ 16 moves each co_await, and each temporary object of the same statement, to the start of that statement. That is wrong in
+an operand that `&&`, `||` or `?:` may skip, and wherever C++ evaluates from left to right. tests/lint/miscompiled_test.py
+shows each case, and the similar ones that g++ compiles correctly.
+
+A *span* is a `range` of token indices. Its *top level* is what is outside of all brackets, template arguments and lambdas.
+"""
 
 from cxx_source import CLOSER, is_word, lambda_at
 
 RULES = {
-    "await-condition": "co_await inside a condition: name the result first, then test the name",
-    "await-operator": "co_await as an operand: name the result first",
-    "await-alone": "co_await must be a whole statement, the initialiser of a named variable or the operand of co_return:"
-    " name the result first",
-    "await-brace": "braces inside an awaited expression: name the value first, or write T(...) with a constructor",
-    "await-aggregate": "a temporary of a type without constructors inside an awaited expression: name the value first,"
-    " or give the type a constructor",
-    "await-closure": "a closure inside an awaited expression: name it and move it in, or use a function with parameters",
-    "await-ternary": "?: inside an awaited expression: choose with if/else first",
+    "await-short-circuit": "in a statement with co_await, g++ 16 can evaluate an operand that &&, || or ?: must skip:"
+    " use a separate `if`, or store the value in a variable first",
+    "await-order": "g++ 16 runs this co_await before the operands on its left: store its result in a variable first",
+    "await-range": "g++ 16 does not destroy the temporaries of this range if the task ends during the co_await:"
+    " store its result in a variable first",
     "await-capture": "a coroutine that captures: make it a function or a captureless lambda with parameters",
 }
-_CONDITIONS = ("if", "while", "for", "switch", "constexpr")
-_OPERATORS = {"&&", "||", "?", "!", "+", "-", "*", "/", "%", "==", "!=", "<", ">", "<=", ">=", "<=>", "&", "|", "^", "<<"}
-_PREFIXES = {"*", "&", "-", "+", "~"}
-# Types with a non-trivial destructor.
-_OWNERS = {
-    "string", "wstring", "vector", "deque", "list", "map", "set", "multimap", "multiset", "unordered_map", "unordered_set",
-    "function", "unique_ptr", "shared_ptr", "weak_ptr", "any", "queue", "priority_queue", "stack", "path",
-}  # fmt: skip
+_CONTROL = ("if", "while", "for", "switch")
+_NOT_CALLED = (*_CONTROL, "co_await", "co_return", "co_yield", "else", "do", "and", "or", "not", "sizeof", "move")
+_AND, _OR = ("&&", "and"), ("||", "or")
 
 
-def check(source, headers):
-    """headers: the project's own headers that this file includes. They may define aggregates that it uses."""
-    findings = []
-    aggregates = owning_aggregates([source, *headers])
+def check(source):
+    findings = _capturing_coroutines(source)
     for index, token in enumerate(source.tokens):
         if token.text == "co_await" and source.at(index - 1) != "operator":
-            place, operand = _place(source, index), _operand(source, index, aggregates)
-            if place:
-                # Do not report the operators after it again, only the findings inside its call.
-                operand = [found for found in operand if found[1] not in ("await-operator", "await-alone")]
-                findings.append((token.line, place))
-            findings += operand
-    findings += _capturing_coroutines(source)
+            findings += [(source.tokens[at].line, rule) for at, rule in _check_statement(source, index)]
     return sorted(set(findings))
 
 
-def _in_condition(source, index):
-    around = source.parent[index]
-    while around >= 0 and source.at(around) != "{":
-        if source.at(around) == "(" and source.at(around - 1) in _CONDITIONS:
-            return True
-        around = source.parent[around]
-    return False
+def _check_statement(source, awaited):
+    """(token index, rule) of each finding in the statement, or the part of a loop's header, that has this co_await."""
+    span, keyword = _statement(source, awaited)
+    if keyword == "for" and source.at(span.start - 1) == ":":
+        return [(awaited, "await-range")]
+    findings = [(awaited, "await-order")] if _has_operand_on_its_left(source, awaited, span) else []
+    equals = next((at for at in _top_level(source, span) if source.at(at) == "="), None)
+    if equals is None:
+        # The value of a plain statement is not used.
+        is_plain = not keyword and source.at(span.start) not in ("co_return", "co_yield", "throw")
+        handled = (*_AND, *_OR, "?") if is_plain else (*_AND, *_OR) if keyword == "if" else ()
+    elif equals < awaited:
+        # Any other type may need a conversion, and g++ overlooks an operator inside one.
+        handled = {"auto": (*_AND, *_OR, "?"), "bool": (*_AND, *_OR)}.get(source.at(equals - 2), ())
+        span = range(equals + 1, span.stop)
+    else:
+        handled = ()
+    return findings + [(at, "await-short-circuit") for at in _wrongly_evaluated(source, span, handled)]
 
 
-def _statement_start(source, index):
-    """Whether a statement can begin at index, according to the tokens before it."""
+def _statement(source, index):
+    """The span of the statement around index. In the header of an `if` or a loop, that of one part, and also the keyword."""
+    while (around := source.parent[index]) >= 0:
+        inside = range(around + 1, source.match.get(around, len(source.tokens)))
+        if source.at(around) == "(" and source.at(around - 1) in _CONTROL:
+            return _part(source, inside, index), source.at(around - 1)
+        if source.at(around) == "{" and any(source.at(at) == ";" for at in _top_level(source, inside)):
+            return _part(source, inside, index), ""
+        index = around
+    return _part(source, range(len(source.tokens)), index), ""
+
+
+def _part(source, span, index):
+    """The statement in span that contains index, without a label or a header such as `if (...)` before it."""
+    start, open_questions = span.start, 0
+    for at in _top_level(source, span):
+        text, before = source.at(at), source.at(at - 1)
+        if text == ";" and at > index:
+            return range(start, at)
+        if text == "?" or (text == ":" and open_questions):
+            open_questions += 1 if text == "?" else -1
+        elif at < index and text in (";", ":", "else", "do", "try"):
+            start = at + 1
+        elif at < index and (text == "(" and before in _CONTROL or text == "{" and (at == start or before == ")")):
+            start = source.after_group(at)
+    return range(start, span.stop)
+
+
+def _top_level(source, span):
+    """The indices of the top level's tokens. An opening bracket stands for its whole group, and `[` for a lambda."""
+    here = span.start
+    while here < span.stop:
+        yield here
+        if found := lambda_at(source, here):
+            here = source.after_group(found[1])
+        elif source.at(here) in CLOSER:
+            here = source.after_group(here)
+        elif is_word(source.at(here)) and source.at(here + 1) == "<":
+            end = source.after_angles(here + 1)
+            here = end if source.at(end) in ("(", "{", "::") else here + 1
+        else:
+            here += 1
+
+
+def _all_levels(source, span):
+    """span, and the spans inside all of its brackets, except for lambdas."""
+    yield span
+    for at in _top_level(source, span):
+        if source.at(at) in CLOSER and not lambda_at(source, at):
+            yield from _all_levels(source, range(at + 1, source.after_group(at) - 1))
+
+
+def _tokens(source, span):
+    return sorted(at for level in _all_levels(source, span) for at in _top_level(source, level))
+
+
+def _awaits(source, span):
+    return any(source.at(at) == "co_await" for at in _tokens(source, span))
+
+
+def _is_call(source, index):
+    """Whether the bracket at index has the arguments of a function or a constructor."""
     before = source.at(index - 1)
-    if before in ("", ";", "{", "}", "else", "do"):
-        return True
-    if before == ")":
-        opening = source.match.get(index - 1, 0)
-        is_void_cast = opening == index - 3 and source.at(index - 2) == "void"
-        return source.at(opening - 1) in _CONDITIONS or (is_void_cast and _statement_start(source, opening))
-    return before == ":" and not _looks_ternary(source, index - 1)
+    is_named = is_word(before) and before not in _NOT_CALLED
+    return source.at(index) == "{" or (source.at(index) == "(" and (is_named or before in (">", ")", "]")))
 
 
-def _looks_ternary(source, colon):
-    here = colon - 1
-    while here >= 0 and source.at(here) not in (";", "{", "}"):
-        if source.at(here) == "?":
-            return True
-        here -= 1
-    return False
+def _wrongly_evaluated(source, span, handled):
+    """The first co_await or call of each operand that g++ can evaluate although it must be skipped.
 
-
-def _place(source, index):
-    """The rule that is violated by the tokens before co_await, or None."""
-    before = source.at(index - 1)
-    if _in_condition(source, index):
-        return "await-condition"
-    if before == "co_return" or _statement_start(source, index):
-        return None
-    if before == "=":
-        return None if _names_a_variable(source, index - 1) else "await-alone"
-    if before in _OPERATORS or before == ":":
-        return "await-operator"
-    return "await-alone"
-
-
-def _names_a_variable(source, equals):
-    """Whether the left side is a declaration or a plain name to assign to, so that nothing on it is evaluated."""
-    here = equals - 1
-    while here >= 0 and source.parent[here] == source.parent[equals] and not _statement_start(source, here + 1):
-        text = source.at(here)
-        if text in ("]", ")") and here in source.match:
-            opening = source.match[here]
-            binding = text == "]" and source.at(opening - 1) in ("auto", "&", "&&")
-            attribute = text == "]" and source.at(opening + 1) == "["
-            if not binding and not attribute and source.at(opening - 1) != "decltype":
-                return False
-            here = opening
-        elif text in ("=", "?", "||", "!", "+", "-", "/", "%", "(", "["):
-            return False
-        here -= 1
-    return here < equals - 1 and source.at(here + 1) != "."
-
-
-def _operand(source, index, aggregates):
-    """The violations between co_await and the end of its statement."""
-    findings, here, previous = [], index + 1, ""
-    depth_end = []  # the ends of the groups around `here`
-    while here < len(source.tokens):
-        text, line = source.tokens[here]
-        inside = bool(depth_end)
-        if inside and here == depth_end[-1]:
-            depth_end.pop()
-        elif lambda_at(source, here):
-            findings.append((line, "await-closure"))
-            here = source.match.get(lambda_at(source, here)[1], len(source.tokens))
-        elif text in aggregates and source.at(here + 1) == "(":
-            findings.append((line, "await-aggregate"))
-        elif text == "{":
-            findings.append((line, "await-brace"))
-            here = source.match.get(here, len(source.tokens))
-        elif text == "?":
-            findings.append((line, "await-ternary"))
-        elif text in CLOSER:
-            depth_end.append(source.match.get(here, len(source.tokens)))
-        elif not inside and text == ";":
-            return findings
-        elif text == "<" and is_word(previous) and source.after_angles(here) > here:
-            here = source.after_angles(here) - 1
-        elif not inside and (text in (")", "]", "}", ",", ":") or text[-1:] == "=") and text not in ("==", "!=", "<=", ">="):
-            return findings + [(source.tokens[index].line, "await-alone")]
-        elif not inside and text in _OPERATORS and not (text in _PREFIXES and not previous):
-            return findings + [(source.tokens[index].line, "await-operator")]
-        previous = text
-        here += 1
+    If the expression's outermost operator is one of `handled`, g++ correctly splits it into one statement for each operand.
+    """
+    top = list(_top_level(source, span))
+    if len(top) == 1 and source.at(top[0]) == "(":
+        return _wrongly_evaluated(source, range(span.start + 1, span.stop - 1), handled)
+    operands = _outermost_operands(source, span, top)
+    if operands and source.at(operands[0].stop) in handled and any(_awaits(source, each) for each in operands[1:]):
+        return [at for each in operands if _awaits(source, each) for at in _wrongly_evaluated(source, each, ())]
+    findings = []
+    for operand in _skippable_operands(source, span):
+        findings += [at for at in _tokens(source, operand) if source.at(at) == "co_await" or _is_call(source, at)][:1]
     return findings
 
 
-def owning_aggregates(sources):
-    """The names of structs without constructors that have a member with a non-trivial destructor."""
-    members = {}  # for each aggregate, all words in the declarations of its data members
-    for source in sources:
-        for index, token in enumerate(source.tokens):
-            if token.text == "struct" and is_word(source.at(index + 1)):
-                name, body = source.at(index + 1), index + 2
-                while source.at(body) not in ("{", ";", "(", ")", ">", ",", ""):
-                    body += 1
-                words = _data_members(source, name, body) if source.at(body) == "{" else None
-                if words is not None:
-                    members[name] = words
-    owning = set()
-    while True:
-        more = {name for name, words in members.items() if words & (_OWNERS | owning)}
-        if more == owning:
-            return owning
-        owning = more
+def _outermost_operands(source, span, top):
+    """The spans of the operands if the outermost operator is `?:`, `||` or `&&`, and otherwise none."""
+    for operators in (("?", ":"), _OR, _AND):
+        if found := [at for at in top if source.at(at) in operators]:
+            cuts = found if "?" in operators else found[-1:]
+            return [range(start + 1, stop) for start, stop in zip([span.start - 1, *cuts], [*cuts, span.stop])]
+    return []
 
 
-def _data_members(source, name, body):
-    """The words in the declarations of the data members of the struct whose `{` is at body, or None if it is no aggregate."""
-    words, declaration, here = set(), [], body + 1
-    while here < source.match.get(body, 0):
-        text = source.at(here)
-        if text in ("private", "protected", "virtual") or (text == name and source.at(here + 1) == "(" and "~" not in declaration):
-            return None
-        declaration.append(text)
-        is_function = "(" in declaration
-        here = source.after_group(here) if text in CLOSER else here + 1
-        if text == ";" or (text == "{" and is_function):
-            words |= set() if is_function or "static" in declaration else _type_words(declaration)
-            declaration = []
-    return words
+def _skippable_operands(source, span):
+    """The span after each `&&`, `||` and `?`, up to the next operator of lower precedence."""
+    for level in _all_levels(source, span):
+        top = list(_top_level(source, level))
+        if _is_awaited(source, level.start - 1) and all(source.at(at) != "?" for at in top):
+            continue  # a bool cannot be awaited, so these operators are overloaded, as in Asio's `co_await (a() || b())`
+        for at in top:
+            text = source.at(at)
+            if text in (*_AND, *_OR, "?") and source.at(at + 1) != ">" and source.at(at - 1) != "auto":
+                ends = (",",) if text == "?" else (",", "?", ":", *_OR)
+                yield range(at + 1, next((end for end in top if end > at and source.at(end) in ends), level.stop))
 
 
-def _type_words(declaration):
-    """The words of a member's type, or none for a reference or pointer."""
-    end = next(at for at, text in enumerate(declaration) if text in ("=", "{", "[", ";"))
-    return set() if declaration[end - 2 : end - 1] in (["&"], ["*"]) else set(declaration[: end - 1])
+def _is_awaited(source, opening):
+    """Whether these parentheses are the operand of co_await, or group a part of it."""
+    while source.at(opening) == "(" and source.at(opening - 1) in ("(", *_AND, *_OR):
+        opening = source.parent[opening]
+    return source.at(opening) == "(" and source.at(opening - 1) == "co_await"
+
+
+def _has_operand_on_its_left(source, awaited, statement):
+    """Whether C++ evaluates something before this co_await because of a shift operator, a comma operator or braces."""
+    for level in _all_levels(source, statement):
+        if awaited not in level:
+            continue
+        left = [at for at in _top_level(source, level) if at <= awaited]
+        comma = max((at for at in left if source.at(at) == ","), default=level.start)
+        # `>>` is two tokens.
+        if any(source.at(at) == "<<" or source.at(at) == source.at(at + 1) == ">" and source.at(at + 2) == "co_await"
+               for at in left if at >= comma):
+            return True
+        opening = level.start - 1
+        if level == statement:
+            is_ordered = source.at(opening) == "(" and source.at(opening - 1) in ("while", "switch")
+        else:
+            is_ordered = source.at(opening) == "{" or not _is_call(source, opening)
+        if is_ordered and any(_is_variable(source, at) for at in _tokens(source, range(level.start, comma))):
+            return True
+    return False
+
+
+def _is_variable(source, index):
+    """Whether the token is a name, but not a literal or a designator such as `.port =`."""
+    text = source.at(index)
+    return is_word(text) and text not in ("true", "false", "nullptr") and source.at(index - 1) != "."
 
 
 def _capturing_coroutines(source):
