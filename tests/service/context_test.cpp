@@ -217,6 +217,14 @@ std::vector<std::pair<std::string, Use>> refused_uses() {
       {"file descriptor", [](Io& io) { tcp::socket(io, tcp::v4()).native_handle(); }},
       {"socket option",
        [](Io& io) { tcp::socket(io, tcp::v4()).set_option(asio::ip::unicast::hops(1)); }},
+#if BOOST_VERSION >= 109300
+      {"several datagrams",
+       [](Io& io) {
+         const std::array datagrams{asio::buffer("x"), asio::buffer("y")};
+         asio::ip::udp::socket(io, asio::ip::udp::v4())
+             .async_send_multiple(datagrams, asio::detached);
+       }},
+#endif
       {"other signals", [](Io& io) { asio::signal_set(io, SIGUSR1).async_wait(asio::detached); }}};
 }
 

@@ -68,6 +68,17 @@ class Misuse(unittest.TestCase):
         errors = errors_of("#include <boost/asio/detail/config.hpp>\n#include <piccolo/asio/detail/boost.hpp>\n")
         self.assertIn("before Boost.Asio", errors[0])
 
+    def test_a_newer_boost(self):
+        source = """#include <boost/version.hpp>
+            #undef BOOST_VERSION
+            #define BOOST_VERSION 109400
+            #include <piccolo/asio/detail/boost.hpp>"""
+        errors = run_compiler(source, "-M").stderr
+        self.assertEqual(errors.count("error:"), 1, errors)
+        self.assertIn("-DPICCOLO_ALLOW_UNTESTED_BOOST", errors)
+        allowed = run_compiler(source, "-M", "-DPICCOLO_ALLOW_UNTESTED_BOOST")
+        self.assertEqual(allowed.returncode, 0, allowed.stderr)
+
     def test_standalone_asio_on_the_bridge(self):
         errors = errors_of("""#include <piccolo/asio/context.hpp>
             namespace asio { struct io_context { using executor_type = int; int poll_one(); void restart(); }; }

@@ -2,7 +2,7 @@
 
 // Runs code for Boost.Asio, such as Beast and Boost.Redis, on an `Env`, and so both simulated and
 // for real: docs/guide/asio.md. It is the library piccolo::asio, and is compiled against your
-// Boost, 1.81 or later.
+// Boost, from 1.81 to 1.93.
 //
 //   bridge::Context io(env);   // an `io_context`
 //   Server server(io, 8080);   // ordinary Asio code

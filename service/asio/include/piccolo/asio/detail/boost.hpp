@@ -19,6 +19,9 @@
 #include <utility>  // which Boost 1.81 forgets
 #if BOOST_VERSION < 108100
 #error "piccolo::asio needs Boost 1.81 or later"
+#elif BOOST_VERSION >= 109400 && !defined(PICCOLO_ALLOW_UNTESTED_BOOST)
+#error \
+    "piccolo::asio supports Boost 1.81 to 1.93. To try this newer one anyway, compile with -DPICCOLO_ALLOW_UNTESTED_BOOST"
 #endif
 
 #include <boost/asio/detail/config.hpp>

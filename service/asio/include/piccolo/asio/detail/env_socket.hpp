@@ -72,6 +72,15 @@ class AnyEnvSocket : public LazyState<SocketState> {
   // Only sockets that cannot be opened here have these two.
   std::size_t receive_with_flags(auto&&... /*arguments*/) { refuse_descriptor(); }
   void async_receive_with_flags(auto&&... /*arguments*/) { refuse_descriptor(); }
+  // Datagram sockets have these since Boost 1.93.
+  std::size_t send_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  void async_send_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  std::size_t send_to_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  void async_send_to_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  std::size_t receive_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  void async_receive_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  std::size_t receive_from_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
+  void async_receive_from_multiple(auto&&... /*arguments*/) { refuse_multiple(); }
 
   void wait(net::socket_base::wait_type /*what*/, ErrorCode& /*error*/) {
     loop().refuse_blocking("wait");
@@ -115,6 +124,9 @@ class AnyEnvSocket : public LazyState<SocketState> {
   [[noreturn]] void refuse_descriptor() {
     loop().refuse("use the file descriptor of a socket",
                   "call its functions, such as `set_option`");
+  }
+  [[noreturn]] void refuse_multiple() {
+    loop().refuse("send or receive several datagrams in one call", "use one call for each");
   }
 };
 

@@ -131,6 +131,10 @@ struct EitherService {
   PICCOLO_DISPATCH(receive) PICCOLO_DISPATCH(async_receive)
   PICCOLO_DISPATCH(receive_from) PICCOLO_DISPATCH(async_receive_from)
   PICCOLO_DISPATCH(receive_with_flags) PICCOLO_DISPATCH(async_receive_with_flags)
+  PICCOLO_DISPATCH(send_multiple) PICCOLO_DISPATCH(async_send_multiple)
+  PICCOLO_DISPATCH(send_to_multiple) PICCOLO_DISPATCH(async_send_to_multiple)
+  PICCOLO_DISPATCH(receive_multiple) PICCOLO_DISPATCH(async_receive_multiple)
+  PICCOLO_DISPATCH(receive_from_multiple) PICCOLO_DISPATCH(async_receive_from_multiple)
   PICCOLO_DISPATCH(resolve) PICCOLO_DISPATCH(async_resolve)
   PICCOLO_DISPATCH(expiry) PICCOLO_DISPATCH(expires_at) PICCOLO_DISPATCH(expires_after)
   PICCOLO_DISPATCH(expires_from_now) PICCOLO_DISPATCH(cancel_one)
@@ -213,9 +217,8 @@ class boost::asio::detail::io_object_impl<Service, Executor> {
   io_object_impl& operator=(const io_object_impl&) = delete;
   ~io_object_impl() {
     using Original = io_object_impl<piccolo::bridge::detail::Unbridged<Service>, Executor>;
-    static_assert(
-        sizeof(io_object_impl) == sizeof(Original),
-        "piccolo::asio does not know the I/O objects of this Asio: use a Boost from 1.81 to 1.91");
+    static_assert(sizeof(io_object_impl) == sizeof(Original),
+                  "piccolo::asio does not know the I/O objects of this Asio");
   }
 
   const Executor& get_executor() const noexcept { return executor_; }

@@ -35,19 +35,16 @@ template <auto... members>
 struct SchedulerAccess {
   static_assert(
       requires(Scheduler& scheduler) { SchedulerMembers{scheduler.*members...}; },
-      "piccolo::asio does not know the scheduler of this Asio: use a Boost from 1.81 to 1.91");
+      "piccolo::asio does not know the scheduler of this Asio");
   friend SchedulerMembers members_of(Scheduler& scheduler) noexcept {
     return {scheduler.*members...};
   }
 };
 
-// An explicit instantiation may name private members. Compilers print the comment with an error.
-template struct SchedulerAccess<
-    &Scheduler::op_queue_,           // piccolo::asio knows Boost 1.81 to 1.91
-    &Scheduler::get_task_,           // piccolo::asio knows Boost 1.81 to 1.91
-    &Scheduler::task_interrupted_,   // piccolo::asio knows Boost 1.81 to 1.91
-    &Scheduler::stopped_,            // piccolo::asio knows Boost 1.81 to 1.91
-    &Scheduler::outstanding_work_>;  // piccolo::asio knows Boost 1.81 to 1.91
+// An explicit instantiation may name private members.
+template struct SchedulerAccess<&Scheduler::op_queue_, &Scheduler::get_task_,
+                                &Scheduler::task_interrupted_, &Scheduler::stopped_,
+                                &Scheduler::outstanding_work_>;
 
 // Its context owns it, and is thereby that of a bridge.
 class LoopService final : public net::execution_context::service,
@@ -99,7 +96,7 @@ class LoopService final : public net::execution_context::service,
       Scheduler& owner = scheduler_;
       auto* const operation = std::exchange(operation_, nullptr);
       self.reset();
-      operation->complete(&owner, boost::system::error_code(), 0);
+      operation->complete(&owner, {}, 0);  // no error: an `error_code`, or since 1.93 an `int`
     }
 
    private:
