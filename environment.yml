@@ -15,7 +15,7 @@ dependencies:
   - expat
   - fmt
   - libarchive
-  - libboost-devel>=1.81
+  - libboost-devel>=1.81,<1.94
   - libfyaml
   - libnghttp2
   - nlohmann_json

@@ -2,7 +2,7 @@
 # private_boost.hpp gives it other names and the default settings.
 
 # These have the internals of Asio that net_real/src/watch.hpp uses.
-set(piccolo_known_boost "^#define BOOST_VERSION 10(8[1-9]|9[01])")
+set(piccolo_known_boost "^#define BOOST_VERSION 10(8[1-9]|9[0-3])")
 
 # A subproject prefers Debian's versions, because the project's own Boost can be incomplete.
 function(piccolo_validate_boost result directory)

@@ -1,6 +1,6 @@
 file(STRINGS ${piccolo_boost_directory}/boost/version.hpp is_known REGEX "${piccolo_known_boost}")
 if(NOT is_known)
-  message(WARNING "Piccolo uses internals of Boost.Asio (watch.hpp), and fits those of Boost 1.81 to 1.91. It only found another "
+  message(WARNING "Piccolo uses internals of Boost.Asio (watch.hpp), and fits those of Boost 1.81 to 1.93. It only found another "
     "version, in ${piccolo_boost_directory}. Install one of those beside it, or run the tests (ctest -L real).")
 endif()
 

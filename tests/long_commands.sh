@@ -55,7 +55,9 @@ test_replication() {
     build/release/bin/leases_world sim --seeds 1..20000 --shard none
 }
 
-# The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge, and that Boost's client libraries.
+# The tests of the bridge, TLS and net_real, with the newest Boost and OpenSSL 3 of conda-forge, and that Boost's client libraries.
+# A Boost that is too new fails with the bridge's #error. Then port the bridge and net_real/src/watch.cpp, and raise the limit in
+# service/asio, cmake/private_boost.cmake, environment.yml, the conda recipe and the manual.
 test_new_boost() {
     local boost=$PWD/build/packages/boost
     command -v micromamba >/dev/null || die "'test-long new-boost' needs micromamba, for conda-forge's Boost"
@@ -70,6 +72,12 @@ test_new_boost() {
     ln -s "$boost"/lib/lib{ssl,crypto}.so.3 "$boost/openssl"
     LD_LIBRARY_PATH=$boost/openssl build/release/bin/bridge_tests_with_other_boost
     LD_LIBRARY_PATH=$boost/openssl build/release/bin/service_tests
+    mkdir "$boost/headers" # without those of the package's other libraries
+    ln -s "$boost/include/boost" "$boost/headers"
+    cmake --preset release -B "$boost/build" "-DCMAKE_INCLUDE_PATH=$boost/headers" >/dev/null
+    [[ $boost/build/private_boost/boost -ef $boost/include/boost ]] || die "net_real does not accept this Boost"
+    cmake --build "$boost/build" --parallel "$(nproc)" --target test_real
+    timeout 600 "$boost/build/bin/test_real"
     need curl iproute2 mariadb-server-core python3-markdown-it
     need_server redis-server redis-server redis-server
     need_server mosquitto /usr/sbin/mosquitto mosquitto

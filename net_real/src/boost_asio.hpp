@@ -18,6 +18,7 @@
 #include <boost/asio/thread_pool.hpp>
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 #include <boost/smart_ptr/intrusive_ref_counter.hpp>
+#include <boost/version.hpp>
 
 // Must come after io_context.hpp.
 #include <boost/asio/detail/reactor.hpp>

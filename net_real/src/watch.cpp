@@ -24,26 +24,39 @@ void WatchedSocket::close() noexcept {
   reactor_.cleanup_descriptor_data(state_);
 }
 
-void Watch::start(Waiter& waiter, Event event) {
-  using Reactor = boost::asio::detail::reactor;
-  constexpr std::array<int, event_count> names{Reactor::read_op, Reactor::write_op,
-                                               Reactor::except_op};
-  Interest& interest = interests_[index(event)];
-  interest.start(waiter, event);
-  // `allow_speculative` is true, so that the reactor does not rearm the descriptor.
-  socket_.reactor_.start_op(names[index(event)], fd(), socket_.state_, &interest, false, true);
-  interest.listen();
-}
-
 WatchedSocket Watch::release() noexcept {
   socket_.reactor_.cancel_ops(fd(), socket_.state_);
   return std::move(socket_);
 }
 
-void Watch::Interest::start(Waiter& waiter, Event event) {
+// The operation is speculative, because the reactor would otherwise rearm the descriptor.
+template <int direction>
+void Watch::Interest::add_to_reactor(WatchedSocket& socket) {
+  Reactor& reactor = socket.reactor_;
+#if BOOST_VERSION >= 109300
+  const bool has_failed = reactor.start_op<direction, &perform>(socket.get(), socket.state_, this);
+  if (has_failed) reactor.post_immediate_completion(this, false);
+#else
+  reactor.start_op(direction, socket.get(), socket.state_, this, false, true);
+#endif
+}
+
+void Watch::Interest::start(WatchedSocket& socket, Waiter& waiter, Event event) {
   intrusive_ptr_add_ref(&waiter);
   waiter_ = &waiter;
   event_ = event;
+  switch (event) {
+    case Event::read:
+      add_to_reactor<Reactor::read_op>(socket);
+      break;
+    case Event::write:
+      add_to_reactor<Reactor::write_op>(socket);
+      break;
+    case Event::error:
+      add_to_reactor<Reactor::except_op>(socket);
+      break;
+  }
+  listening_ = true;
 }
 
 boost::asio::detail::reactor_op::status Watch::Interest::perform(reactor_op* base) {
@@ -54,8 +67,8 @@ boost::asio::detail::reactor_op::status Watch::Interest::perform(reactor_op* bas
 
 // The reactor has released the operation: after closing, because the io_context is being destroyed,
 // or because the reactor cannot watch this direction.
-void Watch::Interest::complete(void* owner, boost::asio::detail::operation* base,
-                               const boost::system::error_code&, std::size_t) {
+void Watch::Interest::complete(void* owner, boost::asio::detail::operation* base, Error,
+                               std::size_t) {
   auto& self = *static_cast<Interest*>(base);
   self.listening_ = false;
   const boost::intrusive_ptr<Waiter> waiter(std::exchange(self.waiter_, nullptr), false);

@@ -6,9 +6,14 @@
 // with its memory. Instead, this code gives the reactor one operation per event, which stays there
 // as long as the socket exists: each time the reactor tries the operation, it answers "not done
 // yet". The descriptor is registered once and edge-triggered, so the kernel reports everything that
-// happens after the last try. This uses internals of Boost.Asio (boost::asio::detail).
+// happens after the last try.
+//
+// This uses internals of Boost.Asio (boost::asio::detail), because its public interface is too
+// slow. With `async_wait` on each socket, an echo server needs 10% to 20% more CPU time. With our
+// own epoll descriptor inside Asio's, it needs 17% more for a single connection.
 
 #include <array>
+#include <type_traits>
 
 #include "boost_asio.hpp"
 #include "event.hpp"
@@ -63,7 +68,8 @@ class Watch {
   int fd() const noexcept { return socket_.get(); }
   // From now on, the waiter is notified each time the event may have happened.
   void wait(Waiter& waiter, Event event) {
-    if (!interests_[index(event)].started()) start(waiter, event);
+    Interest& interest = interests_[index(event)];
+    if (!interest.started()) interest.start(socket_, waiter, event);
   }
   // The waiter is not notified any more.
   void close() noexcept { socket_.close(); }
@@ -74,20 +80,23 @@ class Watch {
    public:
     Interest() noexcept : reactor_op(boost::system::error_code(), &perform, &complete) {}
     bool started() const noexcept { return waiter_ != nullptr; }
-    void start(Waiter& waiter, Event event);
-    void listen() noexcept { listening_ = true; }
+    void start(WatchedSocket& socket, Waiter& waiter, Event event);
 
    private:
+    using Reactor = boost::asio::detail::reactor;
+    using Error =
+        std::conditional_t<BOOST_VERSION >= 109300, int, const boost::system::error_code&>;
+
+    template <int direction>
+    void add_to_reactor(WatchedSocket& socket);
     static status perform(reactor_op* base);
-    static void complete(void* owner, boost::asio::detail::operation* base,
-                         const boost::system::error_code& error, std::size_t bytes);
+    static void complete(void* owner, boost::asio::detail::operation* base, Error error,
+                         std::size_t bytes);
 
     Waiter* waiter_ = nullptr;  // one reference, while the reactor has this operation
     Event event_{};
     bool listening_ = false;  // false: notifications from the reactor are ignored
   };
-
-  void start(Waiter& waiter, Event event);
 
   WatchedSocket socket_;
   std::array<Interest, event_count> interests_;

@@ -25,7 +25,7 @@ requirements:
     - cli11
     - elfutils
     - fmt
-    - libboost-headers >=1.81
+    - libboost-headers >=1.81,<1.94
     - libnghttp2
     - nlohmann_json
     - openssl 3.*
