@@ -133,6 +133,7 @@ CASE(signal_driven_input) {
   SHOW(info.si_code);
   SHOW(info.si_band);
   SHOW(info.si_fd == pipe.reader);
+  SHOW(received(SIGIO).si_signo);
 }
 
 CASE(event_counters) {

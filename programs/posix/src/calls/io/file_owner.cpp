@@ -55,7 +55,7 @@ class OwnerSignals final : public Watcher {
     if (owner.type == F_OWNER_PGRP) return table->signal_group(owner.id, info);
     Process* const process = table->find_thread(owner.id).process;
     return process == nullptr ||
-           process->send_signal(info, owner.type == F_OWNER_TID ? owner.id : 0) == 0;
+           process->send_signal(info, owner.type == F_OWNER_TID ? owner.id : 0) >= 0;
   }
 
   const std::weak_ptr<ProcessTable> table_;
