@@ -108,7 +108,7 @@ const OptionAccess receive_low_water{
       const int buffer = socket.options.receive_buffer;
       if (socket.is_tcp()) value = std::min(value, (buffer > 0 ? buffer : grown_buffer) / 2);
       socket.options.receive_low_water = value;
-      if (socket.is_tcp() && (socket.ready() & POLLIN) != 0) socket.watchers.notify(POLLIN);
+      if (socket.is_tcp() && (socket.ready() & POLLIN) != 0) socket.watchers.notify(input_events);
       return 0;
     },
     &get_field<&SocketOptions::receive_low_water>};

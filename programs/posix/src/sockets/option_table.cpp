@@ -321,8 +321,11 @@ std::int64_t set_option(Socket& socket, int level, int name, std::span<const std
   const SocketOption* const row = option::find(level, name);
   if (row == nullptr || row->access.set == nullptr) return option::lack_of(socket, row);
   const std::int64_t result = row->access.set(socket, {value, option::number_in(value, level)});
-  if (result == 0) socket.options_changed();
-  return result;
+  if (result != 0) return result;
+  socket.options_changed();
+  if ((level == SOL_SOCKET && name == SO_SNDBUF) || (level == SOL_TCP && name == TCP_NOTSENT_LOWAT))
+    socket.send_limit_changed();
+  return 0;
 }
 
 OptionOutput get_option(Socket& socket, int level, int name, std::size_t room) {

@@ -58,7 +58,7 @@ class RouteSocket final : public Socket {
       }
       rest = rest.subspan(std::min<std::size_t>(NLMSG_ALIGN(length), rest.size()));
     }
-    if (!packets_.empty()) watchers.notify(POLLIN);
+    if (!packets_.empty()) watchers.notify(input_events);
     return static_cast<std::int64_t>(data.size());
   }
 
@@ -75,7 +75,7 @@ class RouteSocket final : public Socket {
   }
 
   std::int64_t unread_bytes() override { return -ENOTTY; }
-  int ready() override { return POLLOUT | (packets_.empty() ? 0 : POLLIN); }
+  int ready() override { return output_events | (packets_.empty() ? 0 : POLLIN); }
   SocketAddress local() const override { return address(port_, groups_); }
   SocketAddress remote() const override { return address(0); }
 

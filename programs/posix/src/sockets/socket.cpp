@@ -56,6 +56,11 @@ std::int64_t Socket::send_bytes(std::span<const std::byte> data, int how) {
   return send(data, how, {});
 }
 
+void Socket::notify_room() noexcept {
+  const bool is_awaited = std::exchange(lacks_room_, false);
+  watchers.notify(is_awaited ? output_events : output_events | without_signal);
+}
+
 std::int64_t Socket::status(struct stat& into) const {
   into = {};
   into.st_dev = makedev(0, 8);

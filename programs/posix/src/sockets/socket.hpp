@@ -18,6 +18,13 @@ namespace piccolo::posix {
 
 inline constexpr int backlog_max = 4096;  // net.core.somaxconn
 
+// The events with which a socket notifies its watchers. Linux names all events of a direction,
+// whether or not they are true.
+inline constexpr int input_events = POLLIN | POLLPRI | POLLRDBAND;
+inline constexpr int output_events = POLLOUT | POLLWRBAND;
+// Added to the events of a notification that is an edge for epoll, but sends no SIGIO.
+inline constexpr int without_signal = 1 << 24;
+
 // What a message has besides its bytes.
 struct Message {
   struct Marks {
@@ -83,6 +90,8 @@ class Socket : public File {
   // SO_ERROR: an error that has not been reported yet. It is reported once.
   virtual int take_error() { return 0; }
   virtual void options_changed() {}
+  // Called in addition after SO_SNDBUF or TCP_NOTSENT_LOWAT was set, even to the same value.
+  virtual void send_limit_changed() { notify_room(); }
 
   bool is_internet() const noexcept { return family == AF_INET || family == AF_INET6; }
   bool is_tcp() const noexcept { return is_internet() && type == SOCK_STREAM; }
@@ -105,6 +114,10 @@ class Socket : public File {
   // `read` and `write` with these flags. Most sockets leave them to `receive` and `send`.
   virtual std::int64_t receive_bytes(std::span<std::byte> into, int how);
   virtual std::int64_t send_bytes(std::span<const std::byte> data, int how);
+  // Gives an edge of EPOLLOUT. Only a writer that has run out of room also gets a SIGIO.
+  void notify_room() noexcept;
+
+  bool lacks_room_ = false;  // a writer waits for POLLOUT: SOCK_NOSPACE
 
  private:
   struct Numbers {

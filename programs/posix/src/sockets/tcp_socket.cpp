@@ -177,8 +177,11 @@ std::int64_t TcpSocket::disconnect() {
 std::int64_t TcpSocket::shutdown(int how) {
   if (how < SHUT_RD || how > SHUT_RDWR) return -EINVAL;
   notice_failed_connect();
-  if (is_listening()) return how == SHUT_WR ? 0 : disconnect();
-  if (is_in_handshake_) return disconnect();
+  if (is_listening() && how == SHUT_WR) {
+    watchers.notify();
+    return 0;
+  }
+  if (is_listening() || is_in_handshake_) return disconnect();
   const bool is_connected = state() != TCP_CLOSE;
   if (is_connected) phase_ = Phase::connected;
   note_shutdown(how);
@@ -201,8 +204,10 @@ bool TcpSocket::has_delivered() const noexcept {
 
 void TcpSocket::happened(Cause cause) noexcept {
   if (cause == Cause::room) return announce_room();
-  if (stream_.is_open()) notice_urgent();
-  watchers.notify(cause == Cause::input ? POLLIN : any_event);
+  if (!stream_.is_open()) return watchers.notify(input_events);  // a connection to accept
+  notice_urgent();
+  if (cause == Cause::input) return announce_input();
+  watchers.notify();
 }
 
 int TcpSocket::take_error() {

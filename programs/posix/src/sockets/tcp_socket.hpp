@@ -33,6 +33,7 @@ class TcpSocket final : public InternetSocket {
   bool is_listening() const noexcept override { return backlog_.has_value(); }
   int take_error() override;
   void options_changed() override;
+  void send_limit_changed() override;
 
   std::int64_t receive(std::span<std::byte> into, int how, Message& message) override;
   std::int64_t send(std::span<const std::byte> data, int how, const Message& message) override;
@@ -84,6 +85,7 @@ class TcpSocket final : public InternetSocket {
   void drop_replaced_urgent();
   // The number of bytes before the urgent one, while a read has not passed it.
   std::optional<std::uint64_t> bytes_before_urgent() const noexcept;
+  void announce_input() noexcept;
   bool has_room() const noexcept;
   void announce_room() noexcept;
 
@@ -96,7 +98,6 @@ class TcpSocket final : public InternetSocket {
   int error_ = 0;             // while there is no stream
   bool is_loopback_ = false;  // the peer is on this host
   bool is_in_handshake_ = false;
-  bool lacks_room_ = false;  // a writer waits for POLLOUT: SOCK_NOSPACE
   bool wants_quick_acks_ = true;
   std::optional<Urgent> urgent_;
   bool is_at_replaced_urgent_ = false;

@@ -50,8 +50,15 @@ std::int64_t TcpSocket::read_stream(std::span<std::byte> into, bool peeks) {
   if (!*got) return error_number(got->error());
   // Linux reads as much as it can. With EPOLLET, programs rely on it (epoll(7)): after less than
   // that, they wait for another event. So a fault that reads less must cause one.
-  if (!peeks && **got < into.size() && sockets::unread_bytes(stream_) > 0) watchers.notify(POLLIN);
+  if (!peeks && **got < into.size() && sockets::unread_bytes(stream_) > 0) announce_input();
   return static_cast<std::int64_t>(**got);
+}
+
+// tcp_data_ready(): fewer bytes than SO_RCVLOWAT are no event.
+void TcpSocket::announce_input() noexcept {
+  const bool is_enough =
+      sockets::unread_bytes(stream_) >= static_cast<std::size_t>(options.receive_low_water);
+  watchers.notify(is_enough ? input_events : no_event);
 }
 
 std::int64_t TcpSocket::unread_bytes() {
@@ -71,7 +78,8 @@ void TcpSocket::notice_urgent() noexcept {
   if (!about.urgent || (urgent_ && urgent_->offset == *about.urgent)) return;
   if (bytes_before_urgent() == 0U && options.urgent_inline == 0) is_at_replaced_urgent_ = true;
   urgent_ = Urgent{*about.urgent, about.urgent_byte};
-  watchers.notify(POLLPRI);
+  watchers.notify(POLLPRI);                        // SIGURG
+  watchers.notify(input_events | without_signal);  // regardless of SO_RCVLOWAT
 }
 
 void TcpSocket::drop_replaced_urgent() {
@@ -158,9 +166,12 @@ bool TcpSocket::has_room() const noexcept {
 
 // tcp_check_space(): acknowledgements are an event only for a writer that has run out of room.
 void TcpSocket::announce_room() noexcept {
-  if (!lacks_room_ || !stream_.is_open() || !has_room()) return;
-  lacks_room_ = false;
-  watchers.notify(POLLOUT);
+  if (lacks_room_ && stream_.is_open() && has_room()) notify_room();
+}
+
+// sk_stream_write_space()
+void TcpSocket::send_limit_changed() {
+  if (!stream_.is_open() || has_room()) notify_room();
 }
 
 // ---- asking ----

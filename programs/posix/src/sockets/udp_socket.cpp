@@ -51,6 +51,10 @@ class UdpSocket final : public InternetSocket, public std::enable_shared_from_th
     Route route;
     std::vector<std::byte> bytes;
   };
+  struct Held {
+    std::vector<std::byte> bytes;
+    Message message;
+  };
 
   std::int64_t bind_to(const Endpoint& local, const BindSettings& how) override;
   Endpoint local_endpoint() const override {
@@ -60,7 +64,7 @@ class UdpSocket final : public InternetSocket, public std::enable_shared_from_th
     return socket_.is_open() ? socket_.remote_endpoint() : std::nullopt;
   }
   void happened(Cause cause) noexcept override {
-    watchers.notify(cause == Cause::input ? POLLIN : POLLERR);
+    watchers.notify(cause == Cause::input ? input_events : POLLERR);
   }
   std::int64_t bind_if_needed() {
     return socket_.is_open() ? 0 : bind_to(requested_, bind_settings());
@@ -69,18 +73,22 @@ class UdpSocket final : public InternetSocket, public std::enable_shared_from_th
   OrErrno<Route> route_of(const Message& message);
   std::int64_t transmit(const Route& route, std::span<const std::byte> data);
   std::int64_t uncork();
+  std::optional<std::int64_t> receive_from_network(std::span<std::byte> into, bool peeks,
+                                                   Message& message);
+  std::int64_t receive_held(std::span<std::byte> into, bool peeks, Message& message);
   std::int64_t receive_error(std::span<std::byte> into, Message& message);
 
   void ask_name_server(std::span<const std::byte> data);
   static Task<void> look_up(Env& env, std::weak_ptr<UdpSocket> asking, NameQuestion question);
   void add_answer(std::vector<std::byte> answer);
-  std::int64_t take_answer(std::span<std::byte> into, bool peeks, Message& message);
 
   Scope& background_;
   DatagramSocket socket_;
   std::optional<Corked> corked_;
-  bool was_corked_ = false;                     // by the option
-  std::deque<std::vector<std::byte>> answers_;  // of the name server
+  bool was_corked_ = false;  // by the option
+  // The datagrams that `socket_` does not have: answers of the name server, and those that arrived
+  // at a port that the socket has given up.
+  std::deque<Held> held_;
 };
 
 std::int64_t copy_datagram(std::span<const std::byte> from, std::span<std::byte> into) noexcept {
@@ -135,6 +143,12 @@ std::int64_t UdpSocket::connect(const SocketAddress& remote) {
 // __udp_disconnect(): the socket only keeps a port that the program has named.
 std::int64_t UdpSocket::disconnect() {
   if (requested_.port == 0) {
+    take_error();  // it would hide the datagrams
+    while (const auto size = socket_.is_open() ? sockets::next_size(socket_) : std::nullopt) {
+      Held& datagram = held_.emplace_back();
+      datagram.bytes.resize(*size);
+      receive_from_network(datagram.bytes, false, datagram.message);
+    }
     socket_.close();
     corked_.reset();
   } else {
@@ -226,16 +240,17 @@ std::int64_t UdpSocket::transmit(const Route& route, std::span<const std::byte> 
   if (data.size() > step * segments_max) return -EINVAL;
   if (route.to.address.is_loopback() && route.to == name_server(env_)) {
     ask_name_server(data);
-    return 0;
+  } else if (!route.is_to_peer || route.to.port != 0) {  // nobody can have port 0
+    const auto loopback = loopback_if(is_local(route.to.address));
+    do {
+      const auto part = data.first(std::min(step, data.size()));
+      const auto sent = sockets::send(socket_, part, route.to, route.from, route.marks);
+      if (!sent) return error_number(sent.error());
+      data = data.subspan(part.size());
+    } while (!data.empty());
   }
-  if (route.is_to_peer && route.to.port == 0) return 0;  // nobody can have this port
-  const auto loopback = loopback_if(is_local(route.to.address));
-  do {
-    const auto part = data.first(std::min(step, data.size()));
-    const auto sent = sockets::send(socket_, part, route.to, route.from, route.marks);
-    if (!sent) return error_number(sent.error());
-    data = data.subspan(part.size());
-  } while (!data.empty());
+  // sock_wfree(): a datagram that has left frees its part of the send buffer.
+  notify_room();
   return 0;
 }
 
@@ -244,9 +259,16 @@ std::int64_t UdpSocket::transmit(const Route& route, std::span<const std::byte> 
 std::int64_t UdpSocket::receive(std::span<std::byte> into, int how, Message& message) {
   if ((how & MSG_ERRQUEUE) != 0) return receive_error(into, message);
   const bool peeks = (how & MSG_PEEK) != 0;
-  if (!answers_.empty()) return take_answer(into, peeks, message);
+  if (!held_.empty()) return receive_held(into, peeks, message);
+  const bool sees_end = receives_no_more_ && (how & MSG_DONTWAIT) == 0;
+  return receive_from_network(into, peeks, message).value_or(sees_end ? 0 : -EAGAIN);
+}
+
+// Returns nothing if there is neither a datagram nor an error.
+std::optional<std::int64_t> UdpSocket::receive_from_network(std::span<std::byte> into, bool peeks,
+                                                            Message& message) {
   const auto got = socket_.is_open() ? sockets::receive(socket_, into, peeks) : std::nullopt;
-  if (!got) return receives_no_more_ && (how & MSG_DONTWAIT) == 0 ? 0 : -EAGAIN;
+  if (!got) return std::nullopt;
   if (!*got) return error_number(got->error());
   const ReceivedDatagram& datagram = **got;
   message.peer = address_for(datagram.from, family);
@@ -257,6 +279,13 @@ std::int64_t UdpSocket::receive(std::span<std::byte> into, int how, Message& mes
   if (options.timestamps != 0) message.time = env_.clock.wall_now() - datagram.age;
   message.dropped = datagram.dropped;
   return static_cast<std::int64_t>(datagram.bytes);
+}
+
+std::int64_t UdpSocket::receive_held(std::span<std::byte> into, bool peeks, Message& message) {
+  message = held_.front().message;
+  const std::int64_t count = copy_datagram(held_.front().bytes, into);
+  if (!peeks) held_.pop_front();
+  return count;
 }
 
 std::int64_t UdpSocket::receive_error(std::span<std::byte> into, Message& message) {
@@ -270,17 +299,18 @@ std::int64_t UdpSocket::receive_error(std::span<std::byte> into, Message& messag
 }
 
 std::int64_t UdpSocket::unread_bytes() {
-  if (!answers_.empty()) return static_cast<std::int64_t>(answers_.front().size());
+  if (!held_.empty()) return static_cast<std::int64_t>(held_.front().bytes.size());
   return socket_.is_open() ? static_cast<std::int64_t>(sockets::next_size(socket_).value_or(0)) : 0;
 }
 
 // datagram_poll()
 int UdpSocket::ready() {
-  int events = POLLOUT;
+  int events = output_events;
+  if (!held_.empty()) events |= POLLIN;
   if (receives_no_more_) events |= POLLIN | POLLRDHUP;
   if (receives_no_more_ && sends_no_more_) events |= POLLHUP;
   if (!socket_.is_open()) return events;
-  if (!answers_.empty() || sockets::next_size(socket_)) events |= POLLIN;
+  if (sockets::next_size(socket_)) events |= POLLIN;
   if (sockets::ready(socket_).failed || sockets::has_undelivered(socket_)) events |= POLLERR;
   return events;
 }
@@ -307,16 +337,11 @@ Task<void> UdpSocket::look_up(Env& env, std::weak_ptr<UdpSocket> asking, NameQue
 }
 
 void UdpSocket::add_answer(std::vector<std::byte> answer) {
-  answers_.push_back(std::move(answer));
-  watchers.notify(POLLIN);
-}
-
-std::int64_t UdpSocket::take_answer(std::span<std::byte> into, bool peeks, Message& message) {
-  message.peer = address_for(name_server(env_), family);
-  message.whole_bytes = answers_.front().size();
-  const std::int64_t count = copy_datagram(answers_.front(), into);
-  if (!peeks) answers_.pop_front();
-  return count;
+  Held& datagram = held_.emplace_back();
+  datagram.message.peer = address_for(name_server(env_), family);
+  datagram.message.whole_bytes = answer.size();
+  datagram.bytes = std::move(answer);
+  watchers.notify(input_events);
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ UnixSocket::~UnixSocket() {
     peer->lose_peer(!queue_.empty() || !is_accepted_);
   while (!queue_.empty()) drop_first_packet();
   wake_senders();
-  if (is_listening_) watchers.notify(POLLOUT);  // for those that wait to connect
+  if (is_listening_) watchers.notify(no_event);  // for those that wait to connect
 }
 
 void UnixSocket::set_name(const SocketAddress& name, std::shared_ptr<Dentry> entry) noexcept {
@@ -55,6 +55,7 @@ std::int64_t UnixSocket::connect_to(UnixSocket& other, const ucred& process) {
   if (other.type != type) return -EPROTOTYPE;
   if (!has_connections()) {
     if (!other.takes_from(*this)) return -EPERM;
+    if (is_connected_) watchers.notify(output_events | without_signal);  // see `disconnect`
     if (peer_.lock().get() != &other) leave_peer();
     pair_with(other);
     return 0;
@@ -66,7 +67,7 @@ std::int64_t UnixSocket::connect_to(UnixSocket& other, const ucred& process) {
   owner_ = process;
   other.to_accept_.push_back(std::make_shared<UnixSocket>(other, *this));
   pair_with(*other.to_accept_.back());
-  other.watchers.notify(POLLIN);
+  other.watchers.notify(input_events);
   return 0;
 }
 
@@ -84,6 +85,8 @@ void UnixSocket::leave_peer() noexcept {
 
 std::int64_t UnixSocket::disconnect() {
   if (has_connections()) return -EINVAL;
+  // A writer may have waited for the queue of the old peer.
+  if (is_connected_) watchers.notify(output_events | without_signal);
   leave_peer();
   return 0;
 }
@@ -94,7 +97,7 @@ std::int64_t UnixSocket::listen_as(int backlog, const ucred& process) {
   backlog_ = static_cast<std::size_t>(backlog < 0 ? backlog_max : std::min(backlog, backlog_max));
   is_listening_ = true;
   owner_ = process;
-  watchers.notify(POLLOUT);  // for those that wait to connect
+  watchers.notify(no_event);  // for those that wait to connect
   return 0;
 }
 
@@ -108,7 +111,7 @@ OrErrno<std::shared_ptr<Socket>> UnixSocket::accept() {
   accepted->is_accepted_ = true;
   accepted->options.pass_credentials = options.pass_credentials;
   accepted->options.pass_security = options.pass_security;
-  if (to_accept_.size() == backlog_) watchers.notify(POLLOUT);  // for those that wait to connect
+  if (to_accept_.size() == backlog_) watchers.notify(no_event);  // for those that wait to connect
   return accepted;
 }
 
@@ -154,7 +157,7 @@ int UnixSocket::ready() {
   if (has_connections() && !is_connected_) events |= POLLHUP;
   if (!is_writable()) return events;
   const auto peer = has_connections() ? nullptr : peer_.lock();
-  if (peer == nullptr || !peer->is_full_for(*this)) return events | POLLOUT;
+  if (peer == nullptr || !peer->is_full_for(*this)) return events | output_events;
   peer->tell_about_room(*this);
   return events;
 }

@@ -52,7 +52,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   SocketAddress local() const override;
   SocketAddress remote() const override;
   int take_error() override { return std::exchange(error_, 0); }
-  void options_changed() override { announce_room(); }
+  void send_limit_changed() override { announce_room(); }
   std::int64_t unread_bytes() override;
   std::int64_t unsent_bytes() override { return static_cast<std::int64_t>(charged_); }
   int ready() override;
@@ -82,7 +82,8 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   bool is_full_for(const UnixSocket& sender) const noexcept;
   OrErrno<std::shared_ptr<UnixSocket>> receiver_of(const Message& message);
   std::int64_t send_stream(std::span<const std::byte> data, const Message& message);
-  std::int64_t send_message(std::span<const std::byte> data, const Message& message);
+  std::int64_t send_message(std::span<const std::byte> data, int how, const Message& message);
+  std::int64_t offer_message(std::span<const std::byte> data, const Message& message);
   bool may_pass(const Message& message, const UnixSocket& receiver);
   void deliver(UnixSocket& receiver, std::span<const std::byte> data, const Message& message,
                bool with_files);

@@ -45,12 +45,17 @@ void UnixSocket::tell_about_room(UnixSocket& sender) {
 
 void UnixSocket::wake_senders() noexcept {
   for (const std::weak_ptr<UnixSocket>& each : std::exchange(senders_, {})) {
-    if (const auto sender = each.lock()) sender->watchers.notify(POLLOUT);
+    const auto sender = each.lock();
+    if (sender == nullptr) continue;
+    // The readiness of a sender only depends on the queue of the socket that it is connected to.
+    const bool is_connected_here = !sender->peer_.owner_before(weak_from_this()) &&
+                                   !weak_from_this().owner_before(sender->peer_);
+    sender->watchers.notify(is_connected_here ? output_events | without_signal : no_event);
   }
 }
 
 void UnixSocket::announce_room() noexcept {
-  if (is_writable() && !is_listening_) watchers.notify(POLLOUT);
+  if (is_writable() && !is_listening_) notify_room();
 }
 
 // ---- sending ----
@@ -58,7 +63,10 @@ void UnixSocket::announce_room() noexcept {
 std::int64_t UnixSocket::send(std::span<const std::byte> data, int how, const Message& message) {
   if ((how & MSG_OOB) != 0)
     return keeps_messages() ? -EOPNOTSUPP : refuse(EOPNOTSUPP, "MSG_OOB on a Unix socket");
-  return keeps_messages() ? send_message(data, message) : send_stream(data, message);
+  const std::int64_t sent =
+      keeps_messages() ? send_message(data, how, message) : send_stream(data, message);
+  if (sent == -EAGAIN || (sent >= 0 && std::cmp_less(sent, data.size()))) lacks_room_ = true;
+  return sent;
 }
 
 // A file of a program ends with that program, which the receiver may outlive.
@@ -84,7 +92,7 @@ void UnixSocket::deliver(UnixSocket& receiver, std::span<const std::byte> data,
   packet.time = message.time;
   charged_ += charge_of(data.size());
   receiver.queued_bytes_ += data.size();
-  receiver.watchers.notify(POLLIN);
+  receiver.watchers.notify(input_events);
 }
 
 // unix_stream_sendmsg()
@@ -117,13 +125,22 @@ OrErrno<std::shared_ptr<UnixSocket>> UnixSocket::receiver_of(const Message& mess
 }
 
 // unix_dgram_sendmsg()
-std::int64_t UnixSocket::send_message(std::span<const std::byte> data, const Message& message) {
+std::int64_t UnixSocket::send_message(std::span<const std::byte> data, int how,
+                                      const Message& message) {
   if (has_connections() && error_ != 0) return -take_error();
   if (message.receiver == nullptr && !is_connected_) return -ENOTCONN;
   if (data.size() > send_buffer() - 32) return -EMSGSIZE;
   if (error_ != 0) return -take_error();
   if (sends_no_more_) return -EPIPE;
   if (charged_ >= send_buffer()) return -EAGAIN;
+  const std::int64_t sent = offer_message(data, message);
+  // Linux has charged the message to the send buffer by now, so dropping it makes room. A call that
+  // waits keeps its message.
+  if (sent < 0 && (sent != -EAGAIN || (how & MSG_DONTWAIT) != 0)) announce_room();
+  return sent;
+}
+
+std::int64_t UnixSocket::offer_message(std::span<const std::byte> data, const Message& message) {
   const auto to = receiver_of(message);
   if (!to) return to.error();
   UnixSocket& receiver = **to;

@@ -13,6 +13,7 @@
 #include "piccolo/net_sim/host_state.hpp"
 #include "process/process_table.hpp"
 #include "process/signal_info.hpp"
+#include "sockets/socket.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -34,8 +35,8 @@ class OwnerSignals final : public Watcher {
   void changed() noexcept override { happened(any_event, true); }
   bool happened(int events, bool /*may_be_woken*/) noexcept override {
     if (events == any_event) events = is_readable(file_) ? POLLIN : POLLOUT;
-    if (is_socket_ && (events & POLLPRI) != 0) send(kernel_signal(SIGURG));
-    if ((file_.flags & O_ASYNC) == 0) return false;
+    if (is_socket_ && events == POLLPRI) send(kernel_signal(SIGURG));
+    if ((file_.flags & O_ASYNC) == 0 || (events & without_signal) != 0) return false;
     if ((events & POLLIN) != 0) report(POLL_IN, POLLIN | POLLRDNORM);
     if ((events & POLLOUT) != 0) report(POLL_OUT, POLLOUT | POLLWRNORM | POLLWRBAND);
     return false;
