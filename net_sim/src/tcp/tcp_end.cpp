@@ -409,6 +409,8 @@ void TcpEnd::lose_power() noexcept {
 }
 
 void TcpEnd::die(std::error_code error) noexcept {
+  // For its program, a connection in TIME_WAIT has ended already.
+  const bool is_news = state_ != State::time_wait;
   state_ = State::dead;
   error_ = error;
   disarm();
@@ -418,7 +420,7 @@ void TcpEnd::die(std::error_code error) noexcept {
   // After a close, operations that still wait are about to be destroyed.
   if (!closed_ && reading() != nullptr) serve_reader();
   if (!closed_ && writing() != nullptr) serve_writer();
-  readiness_changed(Cause::state);
+  if (is_news) readiness_changed(Cause::state);
 }
 
 // The kernel removes the connection, so its addresses and ports are free again.

@@ -109,11 +109,13 @@ void TcpEnd::take_news(TimePoint echo, std::uint64_t acknowledged) noexcept {
 
 void TcpEnd::take_payload(const Segment& segment) noexcept {
   const std::uint64_t end = segment.sequence + segment.length;
-  if (closed_ && segment.length > 0 && end > incoming_.received()) {
-    // Nobody will read this data: after a close, tcp_rcv_state_process() answers new data with a
-    // reset.
+  const bool refuses_data =
+      closed_ || (fin_queued_ && tuning_ != nullptr && tuning_->settings.resets_at_new_data);
+  if (refuses_data && segment.length > 0 && end > incoming_.received()) {
+    // Nobody will read this data: after a close, or a shutdown of both directions,
+    // tcp_rcv_state_process() answers new data with a reset.
     emit_reset();
-    die({});
+    die(closed_ ? std::error_code() : std::make_error_code(std::errc::connection_reset));
     return;
   }
   if (!host_->message_cuts.empty() && cuts_message(segment)) [[unlikely]]

@@ -21,7 +21,10 @@ int tcp_state_of(int socket) {
   return info.tcpi_state;
 }
 
-// Waits for a change that is no event.
+// These two wait for changes that are no event.
+void await_tcp_state(int socket, int state) {
+  while (tcp_state_of(socket) != state) usleep(1000);
+}
 void await_unread(int socket, int bytes) {
   while (ask(socket, FIONREAD) < bytes) usleep(1000);
 }
@@ -213,6 +216,44 @@ CASE(edges_of_tcp_options) {
   SHOW(server.edges_with(EPOLLPRI));
   put(client, "ef");
   SHOW(server.edges_with(EPOLLIN));
+}
+
+CASE(edges_of_tcp_shutdown) {
+  const int listener = listening();
+  const Watched client(tcp());
+  set(client, SOL_SOCKET, SO_REUSEADDR, 1);
+  bind_to(client, name("127.0.0.1"));
+  connect_to(client, local(listener));
+  SHOW(client.edges_with(EPOLLOUT));
+  const Watched server(accept(listener, nullptr, nullptr));
+  shutdown(server, SHUT_WR);
+  await_tcp_state(server, TCP_FIN_WAIT2);
+  SHOW(server.edges());
+  SHOW(client.edges_with(EPOLLRDHUP));
+  STEP(client, take(client));
+  STEP(client, shutdown(client, SHUT_RD));
+  const int successor = tcp();
+  set(successor, SOL_SOCKET, SO_REUSEADDR, 1);
+  bind_to(successor, local(client));
+  shutdown(client, SHUT_WR);
+  await_tcp_state(client, TCP_CLOSE);
+  SHOW(client.edges());
+  SHOW(server.edges_with(EPOLLRDHUP));
+  // A new connection with the same ports ends the server's TIME_WAIT.
+  STEP(server, connect_to(successor, local(listener)));
+}
+
+CASE(edges_of_tcp_data_after_shutdown) {
+  const auto [client, server] = WatchedPair(tcp_pair());
+  shutdown(client, SHUT_RDWR);
+  await_tcp_state(client, TCP_FIN_WAIT2);
+  SHOW(client.edges());
+  SHOW(server.edges_with(EPOLLRDHUP));
+  put(server, "unwanted");
+  SHOW(client.edges_with(EPOLLIN));
+  SHOW(server.edges_with(EPOLLIN));
+  STEP(client, pending_error(client));
+  STEP(server, pending_error(server));
 }
 
 CASE(edges_of_tcp_close) {

@@ -89,6 +89,7 @@ struct StreamSettings {
   bool nagle = false;  // a short segment waits until the previous short one is acknowledged
   bool cork = false;   // a short segment waits for more data, for one retransmission timeout
   bool resets_when_closed = false;
+  bool resets_at_new_data = false;  // shutdown(2) has ended both directions
 };
 
 struct WriteFlags {

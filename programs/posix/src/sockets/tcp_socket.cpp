@@ -51,6 +51,7 @@ StreamSettings TcpSocket::settings() const noexcept {
   how.nagle = options.no_delay == 0;
   how.cork = options.cork != 0;
   how.resets_when_closed = options.lingers != 0 && options.linger_seconds == 0;
+  how.resets_at_new_data = receives_no_more_ && sends_no_more_;
   return how;
 }
 
@@ -186,6 +187,7 @@ std::int64_t TcpSocket::shutdown(int how) {
   if (is_connected) phase_ = Phase::connected;
   note_shutdown(how);
   const auto loopback = loopback_if(is_loopback_);
+  if (is_connected && receives_no_more_ && sends_no_more_) sockets::configure(stream_, settings());
   if (is_connected && how != SHUT_RD) static_cast<void>(stream_.shutdown_send());
   watchers.notify();
   return is_connected ? 0 : -ENOTCONN;
