@@ -122,7 +122,7 @@ Task<Result<void>> Closer::flush() {
 
 }  // namespace detail
 
-Task<Result<void>> close_gracefully(Clock& clock, Stream stream, Duration timeout) {
+Task<Result<void>> close_gracefully(Clock& clock, Stream stream, SaturatedDuration timeout) {
   return detail::close_in_order(clock, std::move(stream), {.timeout = timeout, .linger = timeout});
 }
 

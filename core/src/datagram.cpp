@@ -4,6 +4,14 @@
 
 namespace piccolo {
 
+DatagramReceiveOperation* DatagramBackend::receiving() const noexcept {
+  return detail::unless_held(receiving_);
+}
+
+DatagramSendOperation* DatagramBackend::sending() const noexcept {
+  return detail::unless_held(sending_);
+}
+
 void DatagramBackend::complete_receive(Result<Received> result) noexcept {
   std::exchange(receiving_, nullptr)->finish(result);
 }
@@ -18,14 +26,14 @@ void DatagramReceiveOperation::start() {
     return refuse(Errc::concurrent_receive, *backend_->receiving_);
   }
   backend_->receiving_ = this;
-  backend_->start_receive();
+  if (!is_held()) backend_->start_receive();
 }
 
 void DatagramSendOperation::start() {
   if (backend_ == nullptr) return finish(failure(std::errc::bad_file_descriptor));
   if (backend_->sending_ != nullptr) return refuse(Errc::concurrent_send, *backend_->sending_);
   backend_->sending_ = this;
-  backend_->start_send();
+  if (!is_held()) backend_->start_send();
 }
 
 Result<void> DatagramSocket::connect(const Endpoint& remote) noexcept {

@@ -1,5 +1,7 @@
 #include "piccolo/core/fiber.hpp"
 
+#include <utility>
+
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/executor.hpp"
 #include "piccolo/core/frame_pool.hpp"
@@ -50,7 +52,19 @@ void Fiber::request_cancel() noexcept {
   if (pending_ != nullptr) pending_->cancel();
 }
 
-void Fiber::retract_cancel() noexcept { --cancel_requests_; }
+void Fiber::retract_cancel() noexcept {
+  PICCOLO_ASSERT(cancel_requests_ > 0, "a cancellation was withdrawn twice");
+  if (--cancel_requests_ == 0) forget_canceled_operations();
+}
+
+void Fiber::count_canceled_operation() noexcept {
+  ++canceled_operations_;
+  if (racer_ != nullptr) racer_->release();
+}
+
+bool Fiber::forget_canceled_operations() noexcept {
+  return std::exchange(forgotten_operations_, canceled_operations_) < canceled_operations_;
+}
 
 void* Fiber::operator new(std::size_t bytes) { return frame_pool::allocate(bytes); }
 

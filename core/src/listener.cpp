@@ -14,7 +14,7 @@ void AcceptOperation::start() {
     return refuse(Errc::concurrent_accept, *backend_->accepting_);
   }
   backend_->accepting_ = this;
-  backend_->start_accept();
+  if (!is_held()) backend_->start_accept();
 }
 
 void Listener::close() noexcept {

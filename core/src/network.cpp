@@ -50,7 +50,7 @@ Task<Result<Stream>> connect_by_name(Network& network, Clock* clock, std::string
   scope.cancel();
   co_await scope.join();
   if (attempts.winner) co_return std::move(*attempts.winner);
-  if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
+  if (fiber->gives_up()) co_return failure(std::errc::operation_canceled);
   co_return failure(attempts.error);
 }
 

@@ -23,6 +23,10 @@ class ReadAhead {
     taken_ = 0;
     bytes_.append(reinterpret_cast<const char*>(inbox_.data()), count);
   }
+  void put_back(std::span<const std::byte> bytes) {
+    bytes_.replace(0, taken_, reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    taken_ = 0;
+  }
 
   // Whether a read into `buffer` gets unread bytes instead of those of the backend.
   bool serves(std::span<const std::byte> buffer) const noexcept {

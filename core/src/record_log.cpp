@@ -239,7 +239,7 @@ void RecordLog::start_writer() {
 
 void SyncOperation::start() {
   if (log_.error_) return finish(failure(log_.error_));
-  if (changes_ <= log_.durable_changes_) return finish({});
+  if (changes_ <= log_.durable_changes_) return complete({});
   log_.waiting_.push(*this);
 }
 
@@ -248,7 +248,7 @@ void RecordLog::wake_waiting() noexcept {
     SyncOperation& waiting = *std::exchange(next, next->next);
     if (!error_ && waiting.changes_ > durable_changes_) continue;
     waiting_.erase(waiting);
-    waiting.finish(error_ ? Result<void>(failure(error_)) : Result<void>());
+    waiting.complete(error_ ? Result<void>(failure(error_)) : Result<void>());
   }
 }
 

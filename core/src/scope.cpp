@@ -47,6 +47,7 @@ void Scope::spawn(Task<void> task) {
 void Scope::cancel() noexcept {
   if (canceled_) return;
   canceled_ = true;
+  was_interrupted_ = false;
   for (Fiber* child = children_; child != nullptr; child = child->scope_next) {
     child->request_cancel();
   }
@@ -66,6 +67,7 @@ void Scope::fiber_finished(Fiber& fiber) noexcept {
       fiber.scope_next;
   (fiber.scope_next != nullptr ? fiber.scope_next->scope_previous : newest_) = fiber.scope_previous;
   --size_;
+  was_interrupted_ |= fiber.was_interrupted();
   if (const auto exception = fiber.exception()) {
     if (failures_ != nullptr) {
       failures_->failed(exception);

@@ -132,8 +132,8 @@ Task<Result<void>> SnapshotWriter::Impl::write_slice() {
 
 Task<Result<void>> SnapshotWriter::Impl::write(std::span<const std::byte> bytes) {
   if (is_committed_) co_return failure(std::errc::bad_file_descriptor);
-  const Fiber* const fiber = co_await this_fiber();
-  if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
+  Fiber* const fiber = co_await this_fiber();
+  if (fiber->gives_up()) co_return failure(std::errc::operation_canceled);
   while (!bytes.empty()) {
     const auto part = bytes.first(std::min(bytes.size(), slice_bytes - slice_.size()));
     slice_.insert(slice_.end(), part.begin(), part.end());

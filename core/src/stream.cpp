@@ -10,6 +10,10 @@ void ReadOperation::start_with_checks() {
   if (backend_ == nullptr) return finish(failure(std::errc::bad_file_descriptor));
   if (backend_->reading_ != nullptr) return refuse(Errc::concurrent_read, *backend_->reading_);
   if (buffer_.empty()) return finish(0);
+  if (is_held()) {
+    backend_->reading_ = this;
+    return;
+  }
   if (auto* const ahead = backend_->read_ahead_; ahead != nullptr && ahead->serves(buffer_)) {
     backend_->last_transfer_ = StreamBackend::Transfer::read;
     return finish(ahead->take(buffer_));

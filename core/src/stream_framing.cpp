@@ -43,8 +43,16 @@ Task<Result<void>> Stream::read_ahead(std::size_t bytes) {
     if (backend_ == nullptr) co_return failure(std::errc::operation_canceled);  // closed meanwhile
     if (*got == 0) co_return failure(Errc::end_of_stream);
     ahead.keep(*got);
+    const Fiber* const fiber = co_await this_fiber();
+    fiber->undo_effect();
   }
   co_return Result<void>();
+}
+
+void Stream::put_back(std::span<const std::byte> bytes) {
+  if (backend_ == nullptr) return;
+  if (backend_->read_ahead_ == nullptr) backend_->read_ahead_ = new detail::ReadAhead();
+  backend_->read_ahead_->put_back(bytes);
 }
 
 Task<Result<std::string>> Stream::read_line(std::size_t bytes_max) {

@@ -5,11 +5,17 @@
 namespace piccolo {
 
 Task<Result<void>> read_exactly(Stream& stream, std::span<std::byte> buffer) {
-  while (!buffer.empty()) {
-    const auto got = co_await stream.read_some(buffer);
-    if (!got) co_return failure(got.error());
-    if (*got == 0) co_return failure(Errc::end_of_stream);
-    buffer = buffer.subspan(*got);
+  const Fiber* const fiber = co_await this_fiber();
+  for (std::size_t filled = 0; filled < buffer.size();) {
+    const auto got = co_await stream.read_some(buffer.subspan(filled));
+    if (!got || *got == 0) {
+      // If another task has closed the stream, it may have destroyed it too.
+      const bool is_closed = !got && is_canceled(got.error()) && !fiber->cancel_requested();
+      if (filled > 0 && !is_closed) stream.put_back(buffer.first(filled));
+      co_return got ? failure(Errc::end_of_stream) : failure(got.error());
+    }
+    filled += *got;
+    if (filled < buffer.size()) fiber->undo_effect();
   }
   co_return Result<void>();
 }

@@ -143,11 +143,19 @@ Task<Result<void>> InboxState::transfer(Env& env, Side side, const Move& move) {
 Task<Result<void>> InboxState::transfer(Workers& workers, Side side, const Move& move) {
   Result<void> waited = co_await yield();
   const Waiting waiting(*this, side);
+  const Fiber* const fiber = co_await this_fiber();
   while (waited) {
+    if (fiber->is_held()) {
+      waited = co_await Turn();
+      continue;
+    }
     std::shared_ptr<Changes> woken;
     {
       const std::scoped_lock lock(mutex_);
-      if (waiting.has_turn()) co_return move_one(side, move);
+      if (waiting.has_turn()) {
+        fiber->took_effect();
+        co_return move_one(side, move);
+      }
       woken = std::make_shared<Changes>();
       waiting.set_waker(workers.waker_of(woken));
     }

@@ -21,6 +21,7 @@ Task<Result<void>> run_job(Env& env, std::shared_ptr<Job> job) {
   };
   const std::unique_ptr<const Job, decltype(abandon)> guard(job.get(), abandon);
   finished = co_await job->finished.wait();
+  if (finished) fiber->took_effect();
   if (finished && job->exception) std::rethrow_exception(job->exception);
   co_return finished;
 }

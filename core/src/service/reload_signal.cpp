@@ -10,10 +10,12 @@ ReloadSignal::ReloadSignal(Env& env) {
 }
 
 Task<Result<void>> ReloadSignal::wait() {
-  const Fiber* const fiber = co_await this_fiber();
+  Fiber* const fiber = co_await this_fiber();
   if (seen_ == reloads_->count) co_await reloads_->arrived.wait();
-  if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
+  if (fiber->is_held()) co_await detail::Turn();
+  if (fiber->gives_up()) co_return failure(std::errc::operation_canceled);
   seen_ = reloads_->count;
+  fiber->took_effect();
   co_return Result<void>();
 }
 

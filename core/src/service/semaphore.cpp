@@ -87,15 +87,22 @@ Task<Result<Semaphore::Permit>> Semaphore::acquire(std::size_t count) {
 
 Task<Result<Semaphore::Permit>> Semaphore::wait_for(std::shared_ptr<State> state,
                                                     std::size_t count) {
-  const Fiber* const fiber = co_await this_fiber();
-  if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
+  Fiber* const fiber = co_await this_fiber();
+  if (fiber->gives_up()) co_return failure(std::errc::operation_canceled);
   if (count > state->total) co_return failure(std::errc::invalid_argument);
-  if (state->try_take(count)) co_return Permit(state, count);
-  Waiter waiter(*state, count);
-  const Result<void> waited = co_await waiter.turn.wait();
-  if (!waited) co_return failure(waited.error());
-  waiter.phase = Waiter::Phase::taken;
-  co_return Permit(state, count);
+  if (!state->try_take(count)) {
+    Waiter waiter(*state, count);
+    const Result<void> waited = co_await waiter.turn.wait();
+    if (!waited) co_return failure(waited.error());
+    waiter.phase = Waiter::Phase::taken;
+  }
+  Permit permit(state, count);
+  if (fiber->is_held()) {
+    const Result<void> turn = co_await detail::Turn();
+    if (!turn) co_return failure(turn.error());
+  }
+  fiber->took_effect();
+  co_return permit;
 }
 
 std::optional<Semaphore::Permit> Semaphore::try_acquire(std::size_t count) noexcept {

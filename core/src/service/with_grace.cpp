@@ -63,8 +63,10 @@ class GraceOperation final : public Operation, private Timer {
   bool has_begun_ = false;
 };
 
-Task<void> work_and_wake(Task<void> work, Grace* grace) {
+Task<void> work_and_wake(Task<void> work, Grace* grace, Racer* racer) {
   try {
+    Fiber* const fiber = co_await this_fiber();
+    const Racer::Deputy deputy(racer, *fiber);
     co_await std::move(work);
   } catch (...) {
     grace->exception = std::current_exception();
@@ -78,7 +80,7 @@ Task<void> run_with_grace(Clock& clock, Duration grace, Task<void> work) {
   const Fiber* const fiber = co_await this_fiber();
   Scope scope(fiber->executor());
   Grace state{clock, grace, scope};
-  scope.spawn(work_and_wake(std::move(work), &state));
+  scope.spawn(work_and_wake(std::move(work), &state, fiber->racer()));
   const WaitWithGrace wait{&state};
   co_await wait;
   co_await scope.join();

@@ -143,7 +143,7 @@ Task<Result<void>> TimedSocket::use_since(std::uint64_t cancellations,
 Task<Result<void>> TimedSocket::connect(std::string host, int port) {
   Result<Stream> connected = co_await loop.env.network.connect(host, port);
   if (!connected) co_return failure(connected.error());
-  if (user_->cancel_requested()) co_return failure(std::errc::operation_canceled);
+  if (user_->gives_up()) co_return failure(std::errc::operation_canceled);
   stream = std::move(*connected);
   co_return Result<void>();
 }

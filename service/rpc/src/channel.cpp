@@ -239,9 +239,10 @@ Task<Result<void>> Channel::send(std::string message) {
 
 Task<Result<void>> Channel::enqueue(std::string prefixed) {
   const auto message = std::string_view(prefixed).substr(data_header_bytes + length_bytes);
-  const Fiber* const fiber = co_await this_fiber();
+  Fiber* const fiber = co_await this_fiber();
   for (;;) {
-    if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
+    if (fiber->is_held()) co_await piccolo::detail::Turn();
+    if (fiber->gives_up()) co_return failure(std::errc::operation_canceled);
     if (has_failed_) co_return failure(input_end_);
     if (why_closed_ && why_closed_ != Errc::end_of_stream) co_return failure(why_closed_);
     if (why_closed_ || is_finished_) co_return failure(std::errc::broken_pipe);
@@ -256,6 +257,7 @@ Task<Result<void>> Channel::enqueue(std::string prefixed) {
     fail(Errc::message_too_long);
     co_return failure(Errc::message_too_long);
   }
+  fiber->took_effect();
   connection_->log("To", {.kind = Kind::data, .id = id_, .body = message});
   connection_->channels.new_bytes += length_bytes + message.size();
   output_.add(std::move(prefixed), data_header_bytes);

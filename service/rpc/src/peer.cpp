@@ -174,7 +174,10 @@ Task<Result<std::string>> Peer::Impl::call(std::string_view name, std::string bo
     const bool has_moved = co_await leave_if_moved(*call.sent_to);
     if (has_moved) co_return counted(failure(std::errc::not_connected));
   }
-  if (call.result) co_return counted(std::move(*call.result));
+  if (call.result) {
+    fiber->took_effect();
+    co_return counted(std::move(*call.result));
+  }
   if (!deadline.expired()) co_return counted(failure(std::errc::operation_canceled));
   co_return counted(call.sent_to ? failure(std::errc::timed_out) : failure(queue_.never_sent()));
 }

@@ -127,11 +127,11 @@ void Server::set_identity(std::string identity) {
   impl_->served.identity = std::move(identity);
 }
 
-Task<void> Server::run(Endpoint local, Duration grace) {
+Task<void> Server::run(Endpoint local, SaturatedDuration grace) {
   return tasks_.own(impl_->listen_and_run(local, grace));
 }
 
-Task<void> Server::run(Listener listener, Duration grace) {
+Task<void> Server::run(Listener listener, SaturatedDuration grace) {
   return tasks_.own(impl_->run(std::move(listener), grace));
 }
 

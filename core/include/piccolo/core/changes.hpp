@@ -51,6 +51,11 @@ class Changes::WaitOperation final : public BasicOperation<WaitOperation, void> 
 
   void start() noexcept { changes_.waiting_.push(*this); }
   void forget() noexcept { changes_.waiting_.erase(*this); }
+  // No other task gets this notification, so it must not be lost in a `race`.
+  void finish_alone() noexcept {
+    fiber_->took_effect();
+    finish({});
+  }
 
   WaitOperation* previous = nullptr;
   WaitOperation* next = nullptr;
@@ -63,8 +68,11 @@ inline Changes::~Changes() {
   while (WaitOperation* const each = waiting_.front()) each->cancel();
 }
 
+// If races hold all waiters back, it is not known yet which of them will go on.
 inline void Changes::notify_one() noexcept {
-  if (WaitOperation* const first = waiting_.pop()) first->finish({});
+  WaitOperation* const first = waiting_.pop_unless_held();
+  if (first == nullptr) return notify();
+  first->finish_alone();
 }
 
 inline void Changes::notify() noexcept {

@@ -20,8 +20,8 @@ class Clock {
   virtual WallTime wall_now() const noexcept = 0;
 
   // `Result<void>`: fails only with `operation_canceled`. Even if the deadline has passed, other
-  // ready fibers run first.
-  [[nodiscard]] Sleep sleep_for(Duration duration) noexcept;
+  // ready fibers run first. The longest duration lasts until the task is canceled.
+  [[nodiscard]] Sleep sleep_for(SaturatedDuration duration) noexcept;
   [[nodiscard]] Sleep sleep_until(TimePoint at) noexcept;
 
   // For operations: calls `timer.fire()` once, at or after `at`. Disarm the timer before you
@@ -62,7 +62,7 @@ struct Clock::Sleep {
 inline SleepOperation::SleepOperation(const Clock::Sleep& description) noexcept
     : clock_(*description.clock), at_(description.at) {}
 
-inline Clock::Sleep Clock::sleep_for(Duration duration) noexcept {
+inline Clock::Sleep Clock::sleep_for(SaturatedDuration duration) noexcept {
   return Sleep{this, saturating_add(now(), duration)};
 }
 

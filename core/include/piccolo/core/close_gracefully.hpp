@@ -21,6 +21,6 @@
 namespace piccolo {
 
 // Closes a stream after the peer has received everything that was written to it.
-Task<Result<void>> close_gracefully(Clock& clock, Stream stream, Duration timeout);
+Task<Result<void>> close_gracefully(Clock& clock, Stream stream, SaturatedDuration timeout);
 
 }  // namespace piccolo

@@ -67,8 +67,9 @@ class DatagramBackend {
   DatagramBackend() noexcept = default;
   ~DatagramBackend() = default;
 
-  DatagramReceiveOperation* receiving() const noexcept { return receiving_; }
-  DatagramSendOperation* sending() const noexcept { return sending_; }
+  // Null if none is pending, and also while a `race` holds it back.
+  DatagramReceiveOperation* receiving() const noexcept;
+  DatagramSendOperation* sending() const noexcept;
   void complete_receive(Result<Received> result) noexcept;
   void complete_send(Result<std::size_t> result) noexcept;
 
@@ -147,6 +148,7 @@ class DatagramSocket {
 // The state of a pending `receive_from`.
 class DatagramReceiveOperation final : public BasicOperation<DatagramReceiveOperation, Received> {
  public:
+  static constexpr bool takes_effect = true;
   explicit DatagramReceiveOperation(const DatagramSocket::ReceiveFrom& description) noexcept;
   ~DatagramReceiveOperation() { abandon(); }
   std::span<std::byte> buffer() const noexcept { return buffer_; }
@@ -162,6 +164,7 @@ class DatagramReceiveOperation final : public BasicOperation<DatagramReceiveOper
 // The state of a pending `send_to`.
 class DatagramSendOperation final : public BasicOperation<DatagramSendOperation, std::size_t> {
  public:
+  static constexpr bool takes_effect = true;
   explicit DatagramSendOperation(const DatagramSocket::SendTo& description) noexcept;
   ~DatagramSendOperation() { abandon(); }
   std::span<const std::byte> data() const noexcept { return data_; }

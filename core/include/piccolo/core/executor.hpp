@@ -83,6 +83,7 @@ class Executor {
   void reseed(std::uint64_t seed);
 
   bool idle() const noexcept { return ready_.empty(); }
+  std::size_t ready_tasks() const noexcept { return ready_.size(); }
   // The running fiber, or null outside `run`.
   Fiber* current() const noexcept { return current_; }
   std::size_t live_fibers() const noexcept { return live_fibers_; }
@@ -120,6 +121,7 @@ class Executor {
   // The task that runs next, for example "`Task<void> serve(Env&)` at line 23". A fiber must be
   // ready.
   std::string next_task() const { return place_of(ready_.top()); }
+  const PromiseBase& next() const noexcept { return *ready_.top().innermost_; }
 
   // One line per task, with its function and the line at which it waits; children are below their
   // parents.

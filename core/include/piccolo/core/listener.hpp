@@ -28,7 +28,8 @@ class ListenerBackend {
   ListenerBackend() noexcept = default;
   ~ListenerBackend() = default;
 
-  AcceptOperation* accepting() const noexcept { return accepting_; }
+  // Null if none is pending, and also while a `race` holds it back.
+  AcceptOperation* accepting() const noexcept;
   void complete_accept(Result<Stream> result) noexcept;
 
  private:
@@ -72,6 +73,7 @@ class Listener {
 // The state of a pending `accept`.
 class AcceptOperation final : public BasicOperation<AcceptOperation, Stream> {
  public:
+  static constexpr bool takes_effect = true;
   explicit AcceptOperation(const Listener::Accept& description) noexcept;
   ~AcceptOperation() { abandon(); }
 
@@ -87,6 +89,10 @@ struct Listener::Accept {
   using operation_type = AcceptOperation;
   ListenerBackend* backend;
 };
+
+inline AcceptOperation* ListenerBackend::accepting() const noexcept {
+  return detail::unless_held(accepting_);
+}
 
 inline AcceptOperation::AcceptOperation(const Listener::Accept& description) noexcept
     : backend_(description.backend) {}

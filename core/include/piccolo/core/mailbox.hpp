@@ -40,6 +40,13 @@ class WaitList {
     if (node != nullptr) erase(*node);
     return node;
   }
+  // Removes the first operation that may complete now.
+  Node* pop_unless_held() noexcept {
+    Node* node = first_;
+    while (node != nullptr && node->is_held()) node = node->next;
+    if (node != nullptr) erase(*node);
+    return node;
+  }
 
  private:
   Node* first_ = nullptr;
@@ -71,6 +78,7 @@ class Mailbox {
     PICCOLO_ASSERT(capacity > 0, "a mailbox needs room for at least one value");
   }
   ~Mailbox() {
+    if (closed_) fail_receivers();
     PICCOLO_ASSERT(senders_.front() == nullptr && receivers_.front() == nullptr,
                    "a mailbox was destroyed while a task waited on it; declare it before the "
                    "`Scope` or the server of that task");
@@ -86,7 +94,7 @@ class Mailbox {
   // Returns false and drops the value if the mailbox is full or closed.
   bool try_send(T value) {
     if (closed_) return false;
-    if (ReceiveOperation* const receiver = receivers_.pop()) {
+    if (ReceiveOperation* const receiver = receivers_.pop_unless_held()) {
       receiver->finish(std::move(value));
       return true;
     }
@@ -100,16 +108,20 @@ class Mailbox {
     while (SendOperation* const sender = senders_.pop()) {
       sender->finish(failure(Errc::mailbox_closed));
     }
-    while (ReceiveOperation* const receiver = receivers_.pop()) {
-      receiver->finish(failure(Errc::mailbox_closed));
-    }
+    // Receivers only wait beside values while a `race` holds them back, and may still get those.
+    if (values_.empty()) fail_receivers();
   }
 
   std::size_t size() const noexcept { return values_.size(); }
 
  private:
+  void fail_receivers() noexcept {
+    while (ReceiveOperation* const receiver = receivers_.pop()) {
+      receiver->finish(failure(Errc::mailbox_closed));
+    }
+  }
   void admit_sender() {
-    if (SendOperation* const sender = senders_.pop()) {
+    if (SendOperation* const sender = senders_.pop_unless_held()) {
       values_.push_back(std::move(sender->value_));
       sender->finish({});
     }
@@ -126,6 +138,7 @@ class Mailbox {
 template <class T>
 class Mailbox<T>::SendOperation final : public BasicOperation<SendOperation, void> {
  public:
+  static constexpr bool takes_effect = true;
   explicit SendOperation(Send description) noexcept
       : mailbox_(*description.mailbox), value_(std::move(description.value)) {}
   ~SendOperation() { this->abandon(); }
@@ -133,10 +146,10 @@ class Mailbox<T>::SendOperation final : public BasicOperation<SendOperation, voi
   void start() {
     if (mailbox_.closed_) {
       this->finish(failure(Errc::mailbox_closed));
-    } else if (mailbox_.receivers_.front() == nullptr &&
-               mailbox_.values_.size() >= mailbox_.capacity_) {
+    } else if (mailbox_.values_.size() >= mailbox_.capacity_ || this->is_held()) {
       mailbox_.senders_.push(*this);
     } else {
+      this->claim();
       mailbox_.try_send(std::move(value_));
       this->finish({});
     }
@@ -156,16 +169,18 @@ class Mailbox<T>::SendOperation final : public BasicOperation<SendOperation, voi
 template <class T>
 class Mailbox<T>::ReceiveOperation final : public BasicOperation<ReceiveOperation, T> {
  public:
+  static constexpr bool takes_effect = true;
   explicit ReceiveOperation(Receive description) noexcept : mailbox_(*description.mailbox) {}
   ~ReceiveOperation() { this->abandon(); }
 
   void start() {
-    if (!mailbox_.values_.empty()) {
+    if (!mailbox_.values_.empty() && !this->is_held()) {
+      this->claim();
       T value = std::move(mailbox_.values_.front());
       mailbox_.values_.pop_front();
       mailbox_.admit_sender();
       this->finish(std::move(value));
-    } else if (mailbox_.closed_) {
+    } else if (mailbox_.closed_ && mailbox_.values_.empty()) {
       this->finish(failure(Errc::mailbox_closed));
     } else {
       mailbox_.receivers_.push(*this);

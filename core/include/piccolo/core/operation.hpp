@@ -9,8 +9,12 @@
 // ready. If the operation is canceled or destroyed before that, `forget` is called first, and the
 // backend must not use the operation afterwards. If `start` throws, the backend must not have kept
 // the operation.
+//
+// An operation that consumes or sends something declares `takes_effect`. Its backend must leave it
+// pending while it `is_held`, and gets a new `start` for it when that has ended.
 
 #include <coroutine>
+#include <new>
 #include <utility>
 
 #include "piccolo/core/error.hpp"
@@ -28,11 +32,22 @@ class Operation {
   bool pending() const noexcept { return fiber_ != nullptr; }
   virtual void cancel() noexcept = 0;
 
+  // True while another racer of the same `race` may be about to win: see detail/racer.hpp. The
+  // operation must be pending.
+  bool is_held() noexcept {
+    if (!fiber_->is_held()) [[likely]]
+      return false;
+    was_held_ = true;
+    return true;
+  }
+
  protected:
   Operation() noexcept = default;
   ~Operation() = default;
 
   void suspend(Fiber& fiber, std::coroutine_handle<> at) noexcept {
+    if (fiber.racer_ != nullptr) [[unlikely]]
+      fiber.racer_->release();
     fiber_ = &fiber;
     fiber.pending_ = this;
     fiber.resume_at_ = at;
@@ -49,8 +64,32 @@ class Operation {
   // destroyed.
   void drop() noexcept { std::exchange(fiber_, nullptr)->pending_ = nullptr; }
 
+  // For an operation whose effect would otherwise complete another racer's operation first.
+  void claim() const noexcept {
+    if (fiber_->racer_ != nullptr) [[unlikely]]
+      fiber_->racer_->claim();
+  }
+
   Fiber* fiber_ = nullptr;
+  bool was_held_ = false;
+  bool is_committed_ = false;  // it has taken effect, so a cancellation completes it
+
+ private:
+  friend class detail::Race;
+  friend class detail::Racer;
+  // Called when the claim in the fiber's race has been given up, or has become final.
+  virtual void retry() noexcept {}
 };
+
+namespace detail {
+
+// Returns the pending operation of a backend, or null if there is none that it may complete now.
+template <class Pending>
+Pending* unless_held(Pending* operation) noexcept {
+  return operation != nullptr && !operation->is_held() ? operation : nullptr;
+}
+
+}  // namespace detail
 
 // The usual operation: returns a `Result<T>`, and completes with `operation_canceled` if it is
 // canceled. `Derived` has `void start()` and `void forget() noexcept`, and its destructor calls
@@ -58,16 +97,19 @@ class Operation {
 template <class Derived, class T>
 class BasicOperation : public Operation {
  public:
+  static constexpr bool takes_effect = false;
+
   bool await_ready() const noexcept { return false; }
 
   template <class Promise>
   bool await_suspend(std::coroutine_handle<Promise> at) {
     Fiber& fiber = *at.promise().fiber;
     Executor& executor = fiber.executor();
+    if constexpr (Derived::takes_effect) cancel_if_lost(fiber);
     this->suspend(fiber, at);
     executor.operation_starts(fiber);
-    if (fiber.cancel_requested()) [[unlikely]] {
-      finish(failure(std::errc::operation_canceled));
+    if (fiber.gives_up()) [[unlikely]] {
+      this->wake();
     } else {
       try {
         derived().start();
@@ -84,16 +126,23 @@ class BasicOperation : public Operation {
   // Called by the backend, once. The operation may be destroyed soon after.
   void finish(Result<T> result) noexcept {
     result_ = std::move(result);
+    if constexpr (Derived::takes_effect) this->fiber_->took_effect();
     this->wake();
   }
 
   void cancel() noexcept final {
     derived().forget();
+    if (!this->is_committed_) this->fiber_->gives_up();
     this->wake();
   }
 
  protected:
-  void set_result_if_canceled(Result<T> result) noexcept { result_ = std::move(result); }
+  // The operation has taken effect, and has this result even if it is canceled.
+  void commit_to(Result<T> result) noexcept {
+    result_ = std::move(result);
+    this->is_committed_ = true;
+    this->fiber_->took_effect();
+  }
 
   // Misuse: only one operation of this kind can be pending, and `pending` already is.
   void refuse(Errc code, const Derived& pending) noexcept {
@@ -112,7 +161,51 @@ class BasicOperation : public Operation {
  private:
   Derived& derived() noexcept { return static_cast<Derived&>(*this); }
 
+  static void cancel_if_lost(const Fiber& fiber) noexcept {
+    if (fiber.racer() != nullptr) [[unlikely]]
+      fiber.racer()->cancel_if_lost();
+  }
+
+  void retry() noexcept final {
+    if constexpr (Derived::takes_effect) {
+      cancel_if_lost(*this->fiber_);
+      if (!this->pending() || !std::exchange(this->was_held_, false)) return;
+      derived().forget();
+      try {
+        derived().start();
+      } catch (const std::bad_alloc&) {
+        derived().forget();
+        finish(failure(std::errc::not_enough_memory));
+      }
+    }
+  }
+
   Result<T> result_ = failure(std::errc::operation_canceled);
 };
+
+namespace detail {
+
+// `Result<void>`: waits until the fiber is no longer held, and claims its race.
+class TurnOperation;
+struct Turn {
+  using operation_type = TurnOperation;
+};
+
+class TurnOperation final : public BasicOperation<TurnOperation, void> {
+ public:
+  static constexpr bool takes_effect = true;
+  explicit TurnOperation(Turn /*turn*/) noexcept {}
+  ~TurnOperation() { abandon(); }
+
+  void start() noexcept {
+    if (is_held()) return;
+    const Fiber& fiber = *fiber_;
+    finish({});
+    fiber.undo_effect();  // the effect itself is still to come
+  }
+  void forget() noexcept {}
+};
+
+}  // namespace detail
 
 }  // namespace piccolo

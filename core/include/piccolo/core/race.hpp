@@ -3,6 +3,13 @@
 // race(executor, a, b, ...): runs two or more tasks or operations concurrently and returns the
 // result of the one that ends first. The others are canceled and awaited, and their results are
 // dropped. If a task throws, `race` rethrows the exception.
+//
+// Among single calls, such as `box.receive()`, `mutex.lock()` and `stream.read_line()`, at most one
+// takes effect, and that one wins. What the others would have consumed stays where it was. The same
+// holds for a task whose only effect is its last operation.
+//
+// File calls, jobs, RPC calls, partly sent writes and the earlier steps of a task cannot be
+// withdrawn, so a loser may have done those. A losing `connect` closes its connection.
 
 #include <functional>
 #include <optional>
@@ -10,6 +17,7 @@
 #include <utility>
 #include <variant>
 
+#include "piccolo/core/detail/racer.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/task.hpp"
 
@@ -20,24 +28,35 @@ namespace detail {
 template <class... T>
 using RaceOutcome = std::variant<std::conditional_t<std::is_void_v<T>, std::monostate, T>...>;
 
+template <class Outcome>
+struct RaceState {
+  explicit RaceState(Fiber& opener) noexcept : race(opener), scope(opener.executor()) {}
+
+  std::optional<Outcome> winner;
+  Race race;
+  Scope scope;
+};
+
 template <std::size_t Index, class Outcome, class T>
-Task<void> run_racer(Task<T> task, std::optional<Outcome>* winner, Scope* scope) {
+Task<void> run_racer(Task<T> task, RaceState<Outcome>* state) {
+  Fiber* const fiber = co_await this_fiber();
+  Racer racer(state->race, *fiber);
+  const auto wins = [&] {
+    state->scope.cancel();
+    return racer.end();
+  };
   if constexpr (std::is_void_v<T>) {
     co_await std::move(task);
-    if (*winner) co_return;
-    winner->emplace(std::in_place_index<Index>);
+    if (wins()) state->winner.emplace(std::in_place_index<Index>);
   } else {
     T result = co_await std::move(task);
-    if (*winner) co_return;
-    winner->emplace(std::in_place_index<Index>, std::move(result));
+    if (wins()) state->winner.emplace(std::in_place_index<Index>, std::move(result));
   }
-  scope->cancel();
 }
 
 template <std::size_t... Index, class Outcome, class... T>
-void spawn_racers(std::index_sequence<Index...>, std::optional<Outcome>* winner, Scope* scope,
-                  Task<T>... tasks) {
-  (scope->spawn(detail::run_racer<Index>(std::move(tasks), winner, scope)), ...);
+void spawn_racers(std::index_sequence<Index...>, RaceState<Outcome>* state, Task<T>... tasks) {
+  (state->scope.spawn(detail::run_racer<Index>(std::move(tasks), state)), ...);
 }
 
 template <class T>
@@ -57,14 +76,16 @@ Task<Awaited<D>> as_task(D operation) {
 
 template <class... T>
 Task<RaceOutcome<T...>> race_tasks(Executor& executor, Task<T>... tasks) {
-  std::optional<RaceOutcome<T...>> winner;
-  Scope scope(executor);
-  detail::spawn_racers(std::index_sequence_for<T...>(), &winner, &scope, std::move(tasks)...);
-  co_await scope.join();
-  co_return std::move(*winner);
+  Fiber* const fiber = co_await this_fiber();
+  PICCOLO_ASSERT(&fiber->executor() == &executor, "`race` needs the executor of its own task");
+  RaceState<RaceOutcome<T...>> state(*fiber);
+  detail::spawn_racers(std::index_sequence_for<T...>(), &state, std::move(tasks)...);
+  co_await state.scope.join();
+  if (state.race.was_interrupted()) fiber->gives_up();
+  co_return std::move(*state.winner);
 }
 
-// These parameters need a conversion, so a program's own `race` wins overload resolution.
+// The parameters of the overload that explains a missing executor.
 struct AnyRacer {
   AnyRacer() = default;
   template <class Awaitable>

@@ -213,6 +213,10 @@ class SyncOperation final : public BasicOperation<SyncOperation, void> {
 
   void start();
   void forget() noexcept { log_.waiting_.erase(*this); }
+  void complete(Result<void> result) noexcept {
+    fiber_->took_effect();
+    finish(result);
+  }
 
   SyncOperation* previous = nullptr;
   SyncOperation* next = nullptr;

@@ -63,6 +63,7 @@ class Scope final : public FiberOwner {
   Fiber* newest_ = nullptr;
   std::size_t size_ = 0;
   bool canceled_ = false;
+  bool was_interrupted_ = false;  // the cancellation has ended an operation of a child
   std::exception_ptr exception_;
   class JoinOperation* join_ = nullptr;
 };
@@ -81,19 +82,24 @@ class JoinOperation final : public Operation {
     Fiber& fiber = *at.promise().fiber;
     suspend(fiber, at);
     scope_.join_ = this;
-    if (fiber.cancel_requested()) scope_.cancel();
+    if (fiber.cancel_requested()) cancel();
   }
 
   void await_resume() const {
+    if (canceled_by_ != nullptr && scope_.was_interrupted_) canceled_by_->gives_up();
     scope_.retract_from_opener();
     if (scope_.exception_) std::rethrow_exception(scope_.exception_);
   }
 
-  void cancel() noexcept override { scope_.cancel(); }
+  void cancel() noexcept override {
+    if (!scope_.canceled_) canceled_by_ = fiber_;
+    scope_.cancel();
+  }
 
  private:
   friend class Scope;
   Scope& scope_;
+  Fiber* canceled_by_ = nullptr;  // the waiting fiber, if its cancellation has reached the children
 };
 
 // The awaitable that `join` returns.

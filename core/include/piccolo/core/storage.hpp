@@ -297,6 +297,7 @@ class StorageOperation final : public BasicOperation<StorageOperation<T>, T>, pu
 
   void complete(StorageAnswer&& answer) noexcept override {
     leave_file();
+    this->fiber_->took_effect();
     if (answer.error) return this->finish(failure(answer.error));
     if constexpr (std::is_void_v<T>) {
       this->finish({});

@@ -73,8 +73,9 @@ class StreamBackend {
   StreamBackend() noexcept = default;
   ~StreamBackend() = default;
 
-  ReadOperation* reading() const noexcept { return reading_; }
-  WriteOperation* writing() const noexcept { return writing_; }
+  // Null if none is pending, and also while a `race` holds it back.
+  ReadOperation* reading() const noexcept;
+  WriteOperation* writing() const noexcept;
   void complete_read(Result<std::size_t> result) noexcept;
   void complete_write(Result<std::size_t> result) noexcept;
 
@@ -166,6 +167,9 @@ class Stream {
  private:
   // Reads from the backend until at least `bytes` wait in the stream.
   Task<Result<void>> read_ahead(std::size_t bytes);
+  friend Task<Result<void>> read_exactly(Stream& stream, std::span<std::byte> buffer);
+  // The next read returns these bytes first.
+  void put_back(std::span<const std::byte> bytes);
 
   StreamBackend* backend_ = nullptr;
 };
@@ -173,6 +177,7 @@ class Stream {
 // The state of a pending `read_some`.
 class ReadOperation final : public BasicOperation<ReadOperation, std::size_t> {
  public:
+  static constexpr bool takes_effect = true;
   explicit ReadOperation(const Stream::ReadSome& description) noexcept;
   ~ReadOperation() { abandon(); }
   std::span<std::byte> buffer() const noexcept { return buffer_; }
@@ -190,6 +195,7 @@ class ReadOperation final : public BasicOperation<ReadOperation, std::size_t> {
 // The state of a pending `write_some`.
 class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> {
  public:
+  static constexpr bool takes_effect = true;
   explicit WriteOperation(const Stream::WriteSome& description) noexcept;
   ~WriteOperation() { abandon(); }
   std::span<const std::byte> data() const noexcept { return data_; }
@@ -197,7 +203,7 @@ class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> 
   void commit(std::size_t bytes) noexcept {
     backend_->last_transfer_ = StreamBackend::Transfer::write;
     backend_->has_written_ = true;
-    set_result_if_canceled(bytes);
+    commit_to(bytes);
   }
 
   void start();
@@ -224,6 +230,14 @@ struct Stream::WriteSome {
   std::span<const std::byte> data;
 };
 
+inline ReadOperation* StreamBackend::reading() const noexcept {
+  return detail::unless_held(reading_);
+}
+
+inline WriteOperation* StreamBackend::writing() const noexcept {
+  return detail::unless_held(writing_);
+}
+
 inline void StreamBackend::complete_read(Result<std::size_t> result) noexcept {
   last_transfer_ = Transfer::read;
   has_read_ = true;
@@ -249,14 +263,14 @@ inline void ReadOperation::start() {
   if (!is_plain) [[unlikely]]
     return start_with_checks();
   backend_->reading_ = this;
-  backend_->start_read();
+  if (!is_held()) backend_->start_read();
 }
 
 inline void WriteOperation::start() {
   if (backend_ == nullptr || backend_->writing_ != nullptr || data_.empty()) [[unlikely]]
     return finish_at_once();
   backend_->writing_ = this;
-  backend_->start_write();
+  if (!is_held()) backend_->start_write();
 }
 
 inline Stream::ReadSome Stream::read_some(std::span<std::byte> buffer) noexcept {

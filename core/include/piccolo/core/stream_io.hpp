@@ -11,7 +11,7 @@
 namespace piccolo {
 
 // Fills the buffer. Fails with `end_of_stream` if the peer closes its direction earlier, and like
-// `read_some`.
+// `read_some`. After a failure or a timeout, the bytes that had arrived are still in the stream.
 Task<Result<void>> read_exactly(Stream& stream, std::span<std::byte> buffer);
 
 // Writes all data. Fails like `write_some`; some of the data may have been sent by then.

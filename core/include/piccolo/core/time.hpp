@@ -4,14 +4,36 @@
 
 #include <chrono>
 #include <cstdint>
+#include <ratio>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 #include "piccolo/core/result.hpp"
 
 namespace piccolo {
 
 using Duration = std::chrono::nanoseconds;
+
+// A `Duration` as the parameter of a wait or a time limit.
+// A value that does not fit, such as `std::chrono::seconds::max()`, becomes `Duration::max()`
+// instead of overflowing. That means "no limit".
+struct SaturatedDuration : Duration {
+  constexpr SaturatedDuration() noexcept : Duration(0) {}
+  template <class Rep, class Period>
+    requires std::is_convertible_v<std::chrono::duration<Rep, Period>, Duration>
+  // NOLINTNEXTLINE(google-explicit-constructor): callers pass plain durations
+  constexpr SaturatedDuration(std::chrono::duration<Rep, Period> value) noexcept
+      : Duration(times(value.count(), std::ratio_divide<Period, std::nano>::num)) {}
+
+ private:
+  template <class Rep>
+  static constexpr Duration times(Rep count, std::intmax_t factor) noexcept {
+    Duration::rep product = 0;
+    if (!__builtin_mul_overflow(count, factor, &product)) return Duration(product);
+    return count > 0 ? Duration::max() : Duration::min();
+  }
+};
 
 // Identifies the monotonic clock in the type `TimePoint`.
 // Never goes back. Zero is the start of the world (simulated) or of the machine (real).

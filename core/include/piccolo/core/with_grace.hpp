@@ -30,14 +30,14 @@ Task<void> keep_outcome(Task<T> work, std::optional<Outcome>* outcome) {
   const Fiber* const fiber = co_await this_fiber();
   if constexpr (std::is_void_v<T>) {
     co_await std::move(work);
-    if (!fiber->cancel_requested()) outcome->emplace();
+    if (!fiber->was_interrupted()) outcome->emplace();
   } else if constexpr (CanFail<T>) {
     T result = co_await std::move(work);
     if (result || !fiber->cancel_requested() || !is_canceled(result.error()))
       outcome->emplace(std::move(result));
   } else {
     T value = co_await std::move(work);
-    if (!fiber->cancel_requested()) outcome->emplace(std::in_place, std::move(value));
+    if (!fiber->was_interrupted()) outcome->emplace(std::in_place, std::move(value));
   }
 }
 
@@ -45,15 +45,17 @@ template <class T, class Outcome = std::conditional_t<CanFail<T>, T, Result<T>>>
 Task<Outcome> await_with_grace(Clock& clock, Duration grace, Task<T> work) {
   std::optional<Outcome> outcome;
   co_await run_with_grace(clock, grace, detail::keep_outcome(std::move(work), &outcome));
-  if (!outcome) co_return failure(std::errc::timed_out);
-  co_return std::move(*outcome);
+  if (outcome) co_return std::move(*outcome);
+  Fiber* const fiber = co_await this_fiber();
+  fiber->gives_up();
+  co_return failure(std::errc::timed_out);
 }
 
 }  // namespace detail
 
 // Lets some work, such as a last sync, go on for a while after its task is canceled.
 template <class Awaitable>
-[[nodiscard]] auto with_grace(Clock& clock, Duration grace, Awaitable work) {
+[[nodiscard]] auto with_grace(Clock& clock, SaturatedDuration grace, Awaitable work) {
   if constexpr (requires { typename detail::Awaited<Awaitable>; }) {
     return detail::await_with_grace(clock, grace, detail::as_task(std::move(work)));
   } else {

@@ -4,11 +4,15 @@
 // not completed by then. `operation` is a description (`stream.read_some(buffer)`) or a task. A
 // task is canceled as a whole, and `with_timeout` waits until it has ended.
 //
-// A task that returns a `Result` says by itself whether it has succeeded. One that returns `void`
-// or a plain `T` cannot, so the result is a `Result<void>` or `Result<T>`, which only succeeds if
-// the task has ended without being canceled. Otherwise the value is dropped, and the error is
-// `timed_out`, or `operation_canceled` if the caller was canceled first.
+// A task that returns a `Result` says by itself whether it has succeeded. For one that returns
+// `void` or a plain `T`, the result is a `Result<void>` or `Result<T>`, which fails exactly if one
+// of the task's operations was canceled. So an operation that has completed in time keeps its
+// result, even if its task only runs after the deadline.
+//
+// The error is `operation_canceled` only if something outside of this call has canceled the caller.
+// The longest duration means that there is no limit.
 
+#include <cstdint>
 #include <type_traits>
 #include <utility>
 
@@ -20,7 +24,7 @@ namespace piccolo {
 // After the deadline, cancels all operations of the fiber until the guard is destroyed.
 class Deadline final : private Timer {
  public:
-  Deadline(Fiber& fiber, Clock& clock, Duration after) : fiber_(fiber), clock_(clock) {
+  Deadline(Fiber& fiber, Clock& clock, SaturatedDuration after) : fiber_(fiber), clock_(clock) {
     clock_.arm(*this, saturating_add(clock_.now(), after));
   }
   ~Deadline() {
@@ -33,20 +37,21 @@ class Deadline final : private Timer {
   Deadline(const Deadline&) = delete;
   Deadline& operator=(const Deadline&) = delete;
 
-  // False if the fiber had already been canceled, because then the deadline is not the cause.
-  bool expired() const noexcept { return expired_; }
+  // Whether the deadline is the cause of the fiber's cancellation: it came first, or the earlier
+  // requests, such as those of inner deadlines, have been withdrawn.
+  bool expired() const noexcept { return came_first_ || (fired_ && fiber_.cancel_requests() == 1); }
 
  private:
   void fire() noexcept override {
     fired_ = true;
-    expired_ = !fiber_.cancel_requested();
+    came_first_ = !fiber_.cancel_requested();
     fiber_.request_cancel();
   }
 
   Fiber& fiber_;
   Clock& clock_;
   bool fired_ = false;
-  bool expired_ = false;
+  bool came_first_ = false;
 };
 
 namespace detail {
@@ -65,9 +70,9 @@ using TimedResult = std::conditional_t<CanFail<T>, T, Result<T>>;
 }  // namespace detail
 
 // Runs an operation or a task, and cancels it if it takes too long.
-// This is one template without a constraint, so that a program's own constrained overload wins.
 template <class Awaitable>
-Task<detail::TimedResult<detail::Awaited<Awaitable>>> with_timeout(Clock& clock, Duration after,
+Task<detail::TimedResult<detail::Awaited<Awaitable>>> with_timeout(Clock& clock,
+                                                                   SaturatedDuration after,
                                                                    Awaitable operation) {
   using T = detail::Awaited<Awaitable>;
   Fiber* const fiber = co_await this_fiber();
@@ -79,12 +84,13 @@ Task<detail::TimedResult<detail::Awaited<Awaitable>>> with_timeout(Clock& clock,
     }
     co_return result;
   } else {
+    const std::uint64_t before = fiber->canceled_operations();
     if constexpr (std::is_void_v<T>) {
       co_await std::move(operation);
-      if (!fiber->cancel_requested()) co_return Result<T>();
+      if (!fiber->was_interrupted(before)) co_return Result<T>();
     } else {
       T value = co_await std::move(operation);
-      if (!fiber->cancel_requested()) co_return Result<T>(std::in_place, std::move(value));
+      if (!fiber->was_interrupted(before)) co_return Result<T>(std::in_place, std::move(value));
     }
     co_return failure(deadline.expired() ? std::errc::timed_out : std::errc::operation_canceled);
   }

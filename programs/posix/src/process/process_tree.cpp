@@ -106,18 +106,25 @@ Task<int> ProcessTree::run(std::shared_ptr<const StartInfo> program) {
   first.execute(thread, *program);
   start(first, thread);
   Fiber* const fiber = co_await this_fiber();
+  // The fiber gets its cancellations back even if this task is destroyed meanwhile.
+  unsigned retracted = 0;
+  const auto cancel = [&retracted](Fiber* canceled) {
+    for (; retracted > 0; --retracted) canceled->request_cancel();
+    canceled->gives_up();
+  };
+  const std::unique_ptr<Fiber, decltype(cancel)> uncanceled(fiber, cancel);
   while (!processes_.empty()) {
     const Result<void> woken = co_await supervisor_.park();
     supervisor_.end_wait();
     if (woken) continue;
     if (running_->exception()) break;
     fiber->retract_cancel();  // the programs may need the network to end
+    ++retracted;
     ask_to_stop();
   }
   co_await running_->join();
   background->cancel();
   co_await background->join();
-  if (asked_to_stop_) fiber->request_cancel();
   co_return shell_exit_code(first_status_);
 }
 

@@ -120,8 +120,13 @@ Task<Result<void>> Driver::wait_for_end(const Scope* tasks) {
   // The tasks go on until another member leads.
   Fiber* const fiber = co_await this_fiber();
   fiber->retract_cancel();
+  // The fiber gets its cancellation back even if the member is destroyed meanwhile.
+  const auto cancel = [](Fiber* canceled) {
+    canceled->request_cancel();
+    canceled->gives_up();
+  };
+  const std::unique_ptr<Fiber, decltype(cancel)> uncanceled(fiber, cancel);
   co_await hand_over();
-  fiber->request_cancel();
   co_return failure(outcome.error());
 }
 

@@ -49,7 +49,10 @@ Task<void> ClientBase::Impl::run() {
     Fiber* const fiber = co_await this_fiber();
     fiber->retract_cancel();
     // The fiber gets its cancellation back even if the client is destroyed meanwhile.
-    const auto cancel = [](Fiber* canceled) { canceled->request_cancel(); };
+    const auto cancel = [](Fiber* canceled) {
+      canceled->request_cancel();
+      canceled->gives_up();
+    };
     const std::unique_ptr<Fiber, decltype(cancel)> uncanceled(fiber, cancel);
     co_await proposer.release_large_replies(std::chrono::milliseconds(200));
   }
@@ -148,32 +151,33 @@ ClientBase::~ClientBase() = default;
 
 Task<void> ClientBase::run() { return tasks_.own(impl_->run()); }
 
-Task<Result<void>> ClientBase::close_session(Duration timeout) {
+Task<Result<void>> ClientBase::close_session(SaturatedDuration timeout) {
   return tasks_.own(impl_->proposer.close_session(timeout));
 }
 
-Task<Result<void>> ClientBase::add_member(const HostPort& address, Duration timeout) {
+Task<Result<void>> ClientBase::add_member(const HostPort& address, SaturatedDuration timeout) {
   return tasks_.own(impl_->administer(Administer::Action::add, address.to_string(), timeout));
 }
 
-Task<Result<void>> ClientBase::remove_member(const HostPort& address, Duration timeout) {
+Task<Result<void>> ClientBase::remove_member(const HostPort& address, SaturatedDuration timeout) {
   return tasks_.own(impl_->administer(Administer::Action::remove, address.to_string(), timeout));
 }
 
-Task<Result<void>> ClientBase::transfer_leadership(const HostPort& address, Duration timeout) {
+Task<Result<void>> ClientBase::transfer_leadership(const HostPort& address,
+                                                   SaturatedDuration timeout) {
   return tasks_.own(impl_->administer(Administer::Action::lead, address.to_string(), timeout));
 }
 
-Task<Result<Status>> ClientBase::status(HostPort member, Duration timeout) {
+Task<Result<Status>> ClientBase::status(HostPort member, SaturatedDuration timeout) {
   return tasks_.own(impl_->router.status(std::move(member), timeout));
 }
 
-Task<Result<Status>> ClientBase::status_of_leader(Duration timeout) {
+Task<Result<Status>> ClientBase::status_of_leader(SaturatedDuration timeout) {
   return tasks_.own(impl_->status_of_leader(timeout));
 }
 
 Task<Result<void>> ClientBase::backup(std::function<void(std::string_view)> write,
-                                      Duration timeout) {
+                                      SaturatedDuration timeout) {
   return tasks_.own(impl_->backup(std::move(write), timeout));
 }
 

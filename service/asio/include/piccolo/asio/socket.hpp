@@ -72,7 +72,7 @@ class Socket {
   }
 
   // From then on, pending and later operations fail with `timed_out`, until this is called again.
-  void expires_after(Duration after) {
+  void expires_after(SaturatedDuration after) {
     state_->set_deadline(saturating_add(state_->loop.env.clock.now(), after));
   }
   void expires_never() { state_->set_deadline(TimePoint::max()); }

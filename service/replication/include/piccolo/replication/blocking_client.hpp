@@ -54,14 +54,15 @@ class BlockingClient {
       : thread_(M::name, members, options) {}
 
   template <class Command>
-  [[nodiscard]] Result<typename Command::Reply> propose(const Command& command, Duration timeout) {
+  [[nodiscard]] Result<typename Command::Reply> propose(const Command& command,
+                                                        SaturatedDuration timeout) {
     static_assert(detail::is_listed<Command, typename M::Commands>,
                   "`propose` takes one of the state machine's `Commands`; use `read` for a query");
     return send(&ClientBase::propose_encoded, command, timeout);
   }
 
   template <class Query>
-  [[nodiscard]] Result<typename Query::Reply> read(const Query& query, Duration timeout) {
+  [[nodiscard]] Result<typename Query::Reply> read(const Query& query, SaturatedDuration timeout) {
     static_assert(detail::is_listed<Query, typename M::Queries>,
                   "`read` takes one of the state machine's `Queries`; use `propose` for a command");
     return send(detail::IsWatch<Query> ? &ClientBase::watch_encoded : &ClientBase::read_encoded,
@@ -70,7 +71,7 @@ class BlockingClient {
 
   template <class Command>
   [[nodiscard]] Result<typename Command::Reply> submit(const Proposal<Command>& proposal,
-                                                       Duration timeout) {
+                                                       SaturatedDuration timeout) {
     static_assert(detail::is_listed<Command, typename M::Commands>,
                   "a `Proposal` takes one of the state machine's `Commands`");
     return send(&ClientBase::submit_encoded, proposal, timeout);
@@ -78,7 +79,7 @@ class BlockingClient {
 
   template <class Command>
   [[nodiscard]] Result<typename Command::Reply> settle(const Proposal<Command>& proposal,
-                                                       Duration timeout) {
+                                                       SaturatedDuration timeout) {
     return send(&ClientBase::settle_encoded, proposal, timeout);
   }
 

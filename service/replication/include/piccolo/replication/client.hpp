@@ -87,7 +87,7 @@ class ClientBase {
   Task<void> run();
   // Lets the group forget this client now, instead of after `session_timeout`. It does nothing
   // while a command is open, and a later command opens a new session.
-  Task<Result<void>> close_session(Duration timeout);
+  Task<Result<void>> close_session(SaturatedDuration timeout);
 
   // These three take a member's `MemberOptions::address`, and wait until the change is complete.
   // After a timeout, the leader may still carry it out.
@@ -95,21 +95,22 @@ class ClientBase {
   // The new member must be running with an empty directory. It gets the state first, and then
   // votes.
   Task<Result<void>> add_member(const HostPort& address,
-                                Duration timeout = std::chrono::minutes(1));
+                                SaturatedDuration timeout = std::chrono::minutes(1));
   Task<Result<void>> remove_member(const HostPort& address,
-                                   Duration timeout = std::chrono::minutes(1));
+                                   SaturatedDuration timeout = std::chrono::minutes(1));
   Task<Result<void>> transfer_leadership(const HostPort& address,
-                                         Duration timeout = std::chrono::seconds(10));
+                                         SaturatedDuration timeout = std::chrono::seconds(10));
 
   // Asks one member, by its host and client port. It fails like `rpc::Client::call`.
-  Task<Result<Status>> status(HostPort member, Duration timeout);
+  Task<Result<Status>> status(HostPort member, SaturatedDuration timeout);
   // Finds the leader, and asks it.
-  Task<Result<Status>> status_of_leader(Duration timeout);
+  Task<Result<Status>> status_of_leader(SaturatedDuration timeout);
 
   // Passes a backup to `write`, part by part. It contains every command that was acknowledged
   // before this call. If the transfer breaks off, it fails like `rpc::ClientStream::receive`. After
   // an error, the parts so far are useless. The log has a warning if the members have diverged.
-  Task<Result<void>> backup(std::function<void(std::string_view part)> write, Duration timeout);
+  Task<Result<void>> backup(std::function<void(std::string_view part)> write,
+                            SaturatedDuration timeout);
 
   // The functions of `Client` for a request that is encoded already.
   Task<Result<std::string>> submit_encoded(std::shared_ptr<detail::ProposalState> proposal,
@@ -141,7 +142,7 @@ class Client : public ClientBase {
   // After an error, `may_have_been_executed` says whether it is safe to propose it again.
   template <class Command>
   [[nodiscard]] Task<Result<typename Command::Reply>> propose(const Command& command,
-                                                              Duration timeout) {
+                                                              SaturatedDuration timeout) {
     static_assert(detail::is_listed<Command, typename M::Commands>,
                   "`propose` takes one of the state machine's `Commands`; use `read` for a query");
     return detail::decoded<typename Command::Reply>(
@@ -153,7 +154,7 @@ class Client : public ClientBase {
   // error, it is still executed at most once. Only one task at a time may submit it.
   template <class Command>
   [[nodiscard]] Task<Result<typename Command::Reply>> submit(const Proposal<Command>& proposal,
-                                                             Duration timeout) {
+                                                             SaturatedDuration timeout) {
     static_assert(detail::is_listed<Command, typename M::Commands>,
                   "a `Proposal` takes one of the state machine's `Commands`");
     return detail::decoded<typename Command::Reply>(submit_encoded(proposal.state_, timeout));
@@ -165,7 +166,7 @@ class Client : public ClientBase {
   // missing.
   template <class Command>
   [[nodiscard]] Task<Result<typename Command::Reply>> settle(const Proposal<Command>& proposal,
-                                                             Duration timeout) {
+                                                             SaturatedDuration timeout) {
     return detail::decoded<typename Command::Reply>(settle_encoded(proposal.state_, timeout));
   }
 
@@ -175,7 +176,8 @@ class Client : public ClientBase {
   // A `Watch` waits until the state can answer it, even if the leader changes meanwhile. It fails
   // with `no_change` at its timeout, and with `other_group` if the group has been restored.
   template <class Query>
-  [[nodiscard]] Task<Result<typename Query::Reply>> read(const Query& query, Duration timeout) {
+  [[nodiscard]] Task<Result<typename Query::Reply>> read(const Query& query,
+                                                         SaturatedDuration timeout) {
     static_assert(detail::is_listed<Query, typename M::Queries>,
                   "`read` takes one of the state machine's `Queries`; use `propose` for a command");
     const auto send =

@@ -48,19 +48,19 @@ class Peer {
   // `connection_reset` or `operation_canceled` if it may have been executed; with an `rpc::Error`;
   // or with the error of the handler. `may_have_been_executed` tells for each.
   template <class Request>
-  [[nodiscard]] auto call(const Request& request, Duration timeout) {
+  [[nodiscard]] auto call(const Request& request, SaturatedDuration timeout) {
     return tasks_.own(start(request, timeout, false));
   }
   // The same, at least once: tries again, with backoff, after `not_connected`, `timed_out`,
   // `connection_reset`, `overloaded` and `shutting_down`. `timeout` is for each try. After a
   // failure, an earlier try may have been executed.
   template <class Request>
-  [[nodiscard]] auto call_with_retries(const Request& request, Duration timeout) {
+  [[nodiscard]] auto call_with_retries(const Request& request, SaturatedDuration timeout) {
     return tasks_.own(start(request, timeout, true));
   }
   // The earlier name of `call_with_retries`.
   template <class Request>
-  [[nodiscard]] auto insist(const Request& request, Duration timeout) {
+  [[nodiscard]] auto insist(const Request& request, SaturatedDuration timeout) {
     return call_with_retries(request, timeout);
   }
 

@@ -164,9 +164,9 @@ class Server {
   // Serves until it is canceled, and listens again after errors. Then it drains: it closes the
   // port, refuses new requests with `shutting_down`, and gives open ones `grace` to finish and to
   // deliver their replies. The rest are canceled, and awaited.
-  Task<void> run(Endpoint local, Duration grace);
+  Task<void> run(Endpoint local, SaturatedDuration grace);
   // The same for a port that is open already.
-  Task<void> run(Listener listener, Duration grace);
+  Task<void> run(Listener listener, SaturatedDuration grace);
 
   // For metrics.
   std::size_t connections() const noexcept;

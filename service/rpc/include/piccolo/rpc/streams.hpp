@@ -17,13 +17,12 @@
 // Messages arrive once and in order, until the stream ends. Only `Errc::end_of_stream` means that
 // all of the other side's messages have arrived. A handler may succeed without reading all of the
 // client's. A message that is too long or cannot be decoded ends the stream, with
-// `message_too_long` or `bad_message`. `race` drops the results of its losers, so a `receive` can
-// lose its message there.
+// `message_too_long` or `bad_message`.
 //
 // `send` encodes its message at once, and throws like `Codec::encode`. It waits while the receiver
 // is a window behind. Its success only means that the message is queued. A `send` or `receive` that
-// is canceled, as by `with_timeout`, has no effect on the stream. Several tasks may use one stream,
-// which must outlive their waits.
+// is canceled, as by `with_timeout` or `race`, has no effect on the stream. Several tasks may use
+// one stream, which must outlive their waits.
 //
 // While the streams of a server hold too much memory, the handler of a new one waits to be started.
 // A message that a handler has received counts as such memory until the handler calls `receive`
@@ -56,7 +55,7 @@ class ClientStream {
 
   // Opens the stream as soon as the peer is connected, and at most once. `timeout` is for the whole
   // stream, on both sides.
-  ClientStream(Peer& peer, const Request& request, Duration timeout = Duration::max())
+  ClientStream(Peer& peer, const Request& request, SaturatedDuration timeout = Duration::max())
       : pipe_(detail::open_stream(peer, Request::name, Codec<Request>::encode(request), timeout)) {
     static_cast<void>(&detail::is_registered<Request, Sent, Received>);
   }

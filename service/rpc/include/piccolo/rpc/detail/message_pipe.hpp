@@ -101,13 +101,20 @@ std::optional<Result<Message>> take_message(MessagePipe& pipe, std::string_view 
 
 template <class Message>
 Task<Result<Message>> receive_message(MessagePipe* pipe) {
-  const Fiber* const fiber = co_await this_fiber();
-  while (!fiber->cancel_requested()) {
+  Fiber* const fiber = co_await this_fiber();
+  while (!fiber->gives_up()) {
+    if (fiber->is_held()) {
+      co_await piccolo::detail::Turn();
+      continue;
+    }
     const std::optional<Result<std::string_view>> next = pipe->peek();
     if (next && !*next) co_return failure(next->error());
     if (next) {
       std::optional<Result<Message>> message = detail::take_message<Message>(*pipe, **next);
-      if (message) co_return *std::move(message);
+      if (message) {
+        fiber->took_effect();
+        co_return *std::move(message);
+      }
     }
     co_await pipe->readable.wait();
   }
