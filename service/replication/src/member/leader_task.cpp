@@ -125,10 +125,11 @@ Task<Result<std::string>> Replica::Tenure::propose(std::string name, std::uint32
   }
 }
 
-// Its own first entry is applied, and so are all that earlier leaders have committed.
+// Its own first entry is applied, and so are all that earlier leaders have committed. A sole
+// voter is the leader while it still writes its vote, and only learns of that entry afterwards.
 bool Replica::may_run_leader_task() const {
-  return driver_.is_leader() && machine() != nullptr && !driver_.digests().is_outvoted() &&
-         driver_.progress().applied >= own_first_;
+  return driver_.is_leader() && own_term_ == driver_.raft().term() && machine() != nullptr &&
+         !driver_.digests().is_outvoted() && driver_.progress().applied >= own_first_;
 }
 
 // It waits for the end of one task before it starts the next, and starts at most one in each term.

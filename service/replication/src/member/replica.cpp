@@ -113,6 +113,7 @@ Task<consensus::ForwardResult> Replica::execute_forwarded(consensus::ForwardedRe
 }
 
 void Replica::elected() {
+  own_term_ = driver_.raft().term();
   const bool is_first = std::exchange(own_first_, driver_.raft().log().last_index()) == 0;
   if (is_first && type_->leader_task) driver_.spawn(run_leader_tasks());
 }

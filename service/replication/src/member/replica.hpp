@@ -194,7 +194,8 @@ class Replica final : private consensus::Machine {
   RareLine too_many_watches_{LogLevel::warn};
   TimePoint no_tick_before_;
   RareLine stopped_timers_{LogLevel::warn};
-  raft::Index own_first_ = 0;  // the first entry of the last term that it has led
+  raft::Term own_term_ = 0;    // the last term that it has begun to lead
+  raft::Index own_first_ = 0;  // the first entry of that term
 };
 
 }  // namespace piccolo::replication::detail

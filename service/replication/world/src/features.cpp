@@ -66,16 +66,26 @@ void check_watches(const Stage& stage, const GroupOfUser& group) {
                                [&referee] { return referee.watches() > 0; });
 }
 
+bool leader_has_its_task(const Stage& stage) {
+  return std::ranges::any_of(stage.group.healthy(), [&stage](std::size_t node) {
+    const std::optional<Status> status = stage.group.status(node);
+    const Subject& subject = stage.referee.subject(stage.group.runs_old_version(node));
+    return status && status->role == "leader" &&
+           (!subject.type.leader_task || stage.referee.has_leader_task(node));
+  });
+}
+
 void check_leader_tasks(const Stage& stage, const GroupOfUser& group) {
   const Referee& referee = stage.referee;
   // A member that stays paused cannot end its task.
+  const auto has_too_many = [&stage] {
+    return stage.referee.leader_tasks() > 1 + stage.group.count() - stage.group.healthy().size();
+  };
   group.eventually(
       "one leader task runs",
-      [&stage, &referee] {
-        const std::size_t unhealthy = stage.group.count() - stage.group.healthy().size();
-        return referee.leader_tasks_begun() > 0 && referee.leader_tasks() <= 1 + unhealthy;
-      },
-      [&referee] {
+      [&stage, has_too_many] { return !has_too_many() && leader_has_its_task(stage); },
+      [&referee, has_too_many]() -> std::string {
+        if (!has_too_many()) return "no healthy member leads and runs its leader task";
         return fmt::format(
             "{} leader tasks are running; a task must return when an await fails with "
             "`operation_canceled`",

@@ -26,6 +26,7 @@ class Group final : public sim::MemberMachines {
   bool has_fixed_addresses() const noexcept { return !uses_names_; }
   // Empty while the node's process is down.
   std::optional<Status> status(std::size_t node) const;
+  bool runs_old_version(std::size_t node) const { return members_[node].is_old; }
   // Whether the world has made the node's state differ. Empty while it has none.
   std::optional<bool> is_divergent(std::size_t node) const;
   // Call it for each entry when it is committed. Fails the run if it has a wrong time, or raises a

@@ -372,6 +372,7 @@ void Referee::check_view(const Copy& copy, std::uint64_t hash) {
 
 bool Referee::leads(const Copy& copy, std::uint64_t fence) {
   ++leader_tasks_;
+  served_.insert(copy.node);
   return judge([&] {
     count(task_check);
     if (fences_.insert(fence).second && fence > fence_before_restore_) return;

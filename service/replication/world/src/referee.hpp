@@ -83,9 +83,15 @@ class Referee {
   void answered(const Copy& copy, std::uint64_t tag, const std::string& reply,
                 const std::optional<std::string>& expected);
 
-  // A leader task begins with this fencing number, or ends.
+  // A leader task begins with this fencing number, or ends. `has_returned` says that it has ended
+  // by itself, without having been canceled.
   bool leads(const Copy& copy, std::uint64_t fence);
-  void no_longer_leads() noexcept { --leader_tasks_; }
+  void no_longer_leads(const Copy& copy, bool has_returned) noexcept {
+    --leader_tasks_;
+    if (!has_returned) served_.erase(copy.node);
+  }
+  // Whether the node's latest leader task is running, or has returned by itself.
+  bool has_leader_task(std::size_t node) const { return served_.contains(node); }
 
   const AnyMachine& latest() const noexcept { return reference_.latest(false); }
   std::optional<Duration> next_timer() const noexcept { return next_timer_; }
@@ -154,6 +160,7 @@ class Referee {
   std::set<std::uint64_t> fences_;
   std::uint64_t fence_before_restore_ = 0;
   std::size_t leader_tasks_ = 0;
+  std::set<std::size_t> served_;  // see `has_leader_task`
   std::uint64_t timers_ = 0;
   std::uint64_t watches_ = 0;
   std::uint64_t acknowledged_ = 0;

@@ -128,11 +128,14 @@ class Watched final : public AnyMachine {
 };
 
 Task<void> watch_leader_task(Referee* referee, Copy copy, Env& env, Leadership& leadership) {
-  const auto end = [](Referee* counting) { counting->no_longer_leads(); };
-  const std::unique_ptr<Referee, decltype(end)> counted(referee);
+  bool has_returned = false;
+  const auto end = [&](Referee* counting) { counting->no_longer_leads(copy, has_returned); };
+  const std::unique_ptr<Referee, decltype(end)> counted(referee, end);
   if (!referee->leads(copy, leadership.fence())) co_return;
   Task<void> task = referee->subject(copy.is_old).type.leader_task(env, leadership);
   co_await std::move(task);
+  const Fiber* const fiber = co_await this_fiber();
+  has_returned = !fiber->cancel_requested();
 }
 
 }  // namespace
