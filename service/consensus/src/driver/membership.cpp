@@ -168,9 +168,18 @@ std::optional<raft::Configuration> Membership::next_configuration() {
   const std::size_t lag_bytes = raft_.limits().in_flight_bytes;
   raft::Configuration next = raft_.configuration();
   const raft::Log& log = raft_.log();
+  // A change that cannot be committed may stay in the log. If a wrong name has caused it, the voter
+  // that it replaces could then never restore the majority.
+  const auto has_majority_without = [&](const raft::Server& replaced) {
+    int balance = 0;
+    for (const raft::Server& other : next.servers) {
+      if (other.votes && other.id != replaced.id) balance += is_reachable(other.id) ? 1 : -1;
+    }
+    return balance > 0;
+  };
   for (raft::Server& server : next.servers) {
     const MemberStatus* const member = connected_at(members, server.address);
-    if (member != nullptr && is_successor(*member, server)) {
+    if (member != nullptr && is_successor(*member, server) && has_majority_without(server)) {
       env_.log.warn("[{}] has lost its data, and is recovering it from the other members",
                     server.address);
       server.id = member->hello->server;
