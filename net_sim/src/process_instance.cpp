@@ -28,6 +28,7 @@ void SimClock::disarm(Timer& timer) noexcept {
 void SimClock::set_alarm() noexcept {
   if (armed_.empty() || stopped_) return EventQueue::call_off(*this);
   const TimerKey& first = armed_.top_key();
+  if (first.at == TimePoint::max()) return EventQueue::call_off(*this);  // it has no limit
   const TimePoint at = host_.clock.reaches(first.at);
   world_.schedule(*this, at < world_.now ? world_.now : at, first.tie);
 }
@@ -36,6 +37,7 @@ void SimClock::fire() noexcept {
   if (host_.clock.drifts()) world_.took_effect(FaultKind::clock_drift, {host_.id});
   Timer& due = armed_.pop();
   set_alarm();
+  lateness_.timer_fired();
   due.fire();
 }
 
@@ -51,7 +53,8 @@ ProcessInstance::ProcessInstance(WorldImpl& in, Process& of, Host& on)
       process(of),
       host(on),
       random(in.random.child("process", of.id).child("start", of.starts).seed(), &in.salt),
-      clock(in, on, random.stream("timer").next()),
+      lateness(*this, random.stream("lateness").next()),
+      clock(in, on, lateness, random.stream("timer").next()),
       network(in, *this, clock, random.stream("network").next()),
       storage(*this, random.stream("storage").next()),
       log(in, of.id),
@@ -85,6 +88,7 @@ void ProcessInstance::run() { root->spawn(run_program(this)); }
 // Random numbers of the program change with the world's salt.
 void ProcessInstance::reseed() {
   const Random fresh = world.random.child("process", process.id).child("start", process.starts);
+  lateness.reseed(fresh.stream("lateness").next());
   clock.reseed(fresh.stream("timer").next());
   storage.reseed(fresh.stream("storage").next());
   network.reseed(fresh.stream("network").next());

@@ -3,6 +3,7 @@
 // A process from one start to its end: its environment, sockets and coroutine frames.
 
 #include "disk/sim_storage.hpp"
+#include "lateness.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_sim/detail/process_tasks.hpp"
@@ -18,8 +19,8 @@ namespace piccolo {
 class SimClock final : public Clock, private Event {
  public:
   // `draws` is the key of the random draws that order simultaneous timers.
-  SimClock(WorldImpl& world, Host& host, std::uint64_t draws) noexcept
-      : world_(world), host_(host), draws_(draws) {}
+  SimClock(WorldImpl& world, Host& host, Lateness& lateness, std::uint64_t draws) noexcept
+      : world_(world), host_(host), lateness_(lateness), draws_(draws) {}
   ~SimClock() { world_.queue.forget(*this); }
   SimClock(const SimClock&) = delete;
   SimClock& operator=(const SimClock&) = delete;
@@ -42,6 +43,7 @@ class SimClock final : public Clock, private Event {
 
   WorldImpl& world_;
   Host& host_;
+  Lateness& lateness_;
   std::uint64_t draws_;
   std::uint64_t times_armed_ = 0;
   TimerQueue armed_;  // by local time
@@ -203,6 +205,7 @@ struct ProcessInstance final : ExecutorHook {
   SlotList<SimListener, &SimListener::holder_slot> listeners;
   SlotList<SimDatagram, &SimDatagram::holder_slot> datagram_sockets;
   Random random;
+  Lateness lateness;
   SimClock clock;
   SimNetwork network;
   SimStorage storage;

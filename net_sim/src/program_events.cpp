@@ -36,6 +36,7 @@ std::string_view node_name(Env& env) noexcept {
 void started(Env& env) {
   ProcessInstance& instance = static_cast<SimNetwork&>(env.network).holder();
   instance.is_cxx = false;
+  instance.lateness.turn_off();
   instance.world.code.is_running = 0;
   notify(env, &Observer::program_started);
 }

@@ -236,6 +236,30 @@ bool World::is_draining(ProcessId process) const {
   return running(process) && impl_->process(process).alive->executor.is_draining();
 }
 
+bool World::is_late(ProcessId process) const {
+  return running(process) && impl_->process(process).alive->lateness.is_late();
+}
+
+Duration World::time_late(ProcessId process) const {
+  return running(process) ? impl_->process(process).alive->lateness.total() : Duration(0);
+}
+
+bool World::catch_up() {
+  bool has_late = false;
+  for (const Process& process : impl_->processes) {
+    if (!is_late(process.id) || process.alive->paused || process.alive->executor.idle()) continue;
+    process.alive->lateness.catch_up();
+    has_late = true;
+  }
+  return has_late;
+}
+
+bool World::has_frozen_tasks() const {
+  return std::ranges::any_of(impl_->processes, [](const Process& process) {
+    return process.alive && process.alive->lateness.is_frozen();
+  });
+}
+
 void World::end_programs() noexcept { impl_->end_programs(); }
 
 void World::power_off(HostId host) { PowerLoss{host}.apply(*impl_).detach(); }

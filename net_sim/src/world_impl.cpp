@@ -228,27 +228,43 @@ std::uint64_t WorldImpl::turns_left() const noexcept {
 }
 
 void WorldImpl::drain() {
-  while (!runnable.empty() && !failure) {
-    ProcessInstance& instance = *runnable.back();
-    runnable.pop_back();
-    stirred = true;
-    enter_program(code, instance);
-    const detail::NodeClock clock(instance.is_cxx ? &instance.clock : nullptr);
-    while (!instance.paused && !instance.executor.idle()) {
-      const std::uint64_t ran = instance.executor.run(turns_left());
-      resumed += ran;
-      if (resumed <= options.spin_limit) [[likely]]
-        continue;
-      code.is_running = 0;
-      return fail_as_spinning(instance);
+  do {
+    while (!runnable.empty() && !failure) {
+      ProcessInstance& instance = *runnable.back();
+      runnable.pop_back();
+      if (!instance.lateness.is_late() && !run_tasks(instance)) return;
     }
+    if (!maybe_finished.empty()) [[unlikely]]
+      reap();
+    if (stirred) settle();
+  } while (!runnable.empty() && !failure);
+}
+
+bool WorldImpl::run_tasks(ProcessInstance& instance) {
+  stirred = true;
+  enter_program(code, instance);
+  const detail::NodeClock clock(instance.is_cxx ? &instance.clock : nullptr);
+  Lateness& lateness = instance.lateness;
+  while (!instance.paused && !instance.executor.idle()) {
+    if (lateness.resumptions_left() == 0) [[unlikely]] {
+      lateness.begin();
+      if (lateness.is_late()) break;
+    }
+    const std::uint64_t ran =
+        instance.executor.run(std::min(turns_left(), lateness.resumptions_left()));
+    lateness.count(ran);
+    resumed += ran;
+    if (resumed <= options.spin_limit) [[likely]]
+      continue;
     code.is_running = 0;
-    if (instance.root->empty()) [[unlikely]]
-      end(instance.process, false);
+    fail_as_spinning(instance);
+    return false;
   }
-  if (!maybe_finished.empty()) [[unlikely]]
-    reap();
-  if (stirred) settle();
+  lateness.caught_up();
+  code.is_running = 0;
+  if (instance.root->empty()) [[unlikely]]
+    end(instance.process, false);
+  return true;
 }
 
 void WorldImpl::settle() {
@@ -305,6 +321,7 @@ void WorldImpl::start(Process& process) {
 void WorldImpl::end(Process& process, bool killed) {
   ProcessInstance& instance = *process.alive;
   PICCOLO_ASSERT(instance.executor.current() == nullptr, "a program cannot end its own process");
+  instance.lateness.process_ends();
   record(EventKind::process_ended, process.id, killed ? 1 : 0);
   if (const std::exception_ptr exception = instance.root->exception()) {
     try {

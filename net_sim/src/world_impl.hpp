@@ -239,6 +239,8 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   void settle();
   std::string tasks() const;  // of all running processes
   void drain();
+  // Until it has none that is ready, or is late or paused. Returns false if it spins.
+  bool run_tasks(ProcessInstance& instance);
   [[gnu::noinline]] void fail_as_endless();
   [[gnu::noinline]] void fail_as_spinning(const ProcessInstance& instance);
   std::uint64_t turns_left() const noexcept;

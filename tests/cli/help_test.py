@@ -6,7 +6,7 @@ from support import CliTest, main, piccolo
 
 WORLD = {"--world": "piccolo", "--clients": "random", "--administrators": "random", "--audits": "1", "--tls": "0",
          "--nodes": "random", "--duration": "random",
-         "--faults": "all", "--swarm": "off", "--order": "mixed", "--heal": "random", "--buggify": "on", "--iterations-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
+         "--faults": "all", "--swarm": "off", "--order": "mixed", "--lateness": "on", "--heal": "random", "--buggify": "on", "--iterations-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
 SIZES = ("--clients", "--administrators", "--audits", "--tls", "--nodes", "--duration")  # drawn by the seed, or of another world
 STORY = ("--log-level", "--report")  # options for the log of a single run
 LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none", "--config": "none",

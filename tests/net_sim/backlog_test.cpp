@@ -100,7 +100,9 @@ TEST_CASE("killing a listening process resets connections in its backlog") {
 }
 
 TEST_CASE("a negative backlog means the maximum") {
-  Lab lab;
+  WorldOptions on_time;
+  on_time.lateness = false;
+  Lab lab(on_time);
   lab.run(lab.server, [&](Env& env) { return accepts_from(env, &lab, minutes(1), -1); });
   lab.run_for(microseconds(10));
   for (int count = 0; count < 100; ++count) {

@@ -198,11 +198,14 @@ Task<void> time_jobs(Env& env, int count, Duration spacing, Duration& longest) {
 }
 
 TEST_CASE("in a simulation, each job ends within 200 ms, however many there are") {
+  WorldOptions on_time;  // a late task would only notice the end afterwards
+  on_time.lateness = false;
   for (const int count : {1, 5, 9, 40, test::sanitized ? 400 : 2000}) {
     for (const Duration spacing : {Duration(0), Duration(100us), Duration(7ms)}) {
       Duration longest{0};
       for (std::uint64_t seed = 1; seed <= 20; ++seed)
-        run_in_world(seed, {}, [&](Env& env) { return time_jobs(env, count, spacing, longest); });
+        run_in_world(seed, on_time,
+                     [&](Env& env) { return time_jobs(env, count, spacing, longest); });
       CAPTURE(count, spacing.count(), longest.count());
       CHECK((longest > 50ms && longest <= 200ms));
     }

@@ -48,6 +48,7 @@ TEST_CASE("a world has only so many workers") {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     std::string order;
     run_seed(seed, FaultSet(), [&](sim::Simulation& sim) {
+      sim.options().lateness = false;  // the second job could run before the first one's task
       sim.set_workers(1);
       sim.add_node(sim.add_host("n"), "n", [&](Env& env) { return offload_two(env, &order); });
     });

@@ -21,6 +21,7 @@ piccolo_test(sim_tests
     history_script.cpp
     history_test.cpp
     invariants_test.cpp
+    lateness_test.cpp
     leaks_test.cpp
     linearizability_docs_test.cpp
     linearizability_properties_test.cpp

@@ -88,7 +88,8 @@ TEST_CASE("no fault affects the host or the process of a client") {
   FaultCounts struck;
   for (std::uint64_t seed = 1; seed <= 120; ++seed) {
     std::string complaint;
-    const Toy toy(witnessed(&complaint), FaultSet::all(), seconds(10));
+    Toy toy(witnessed(&complaint), FaultSet::all(), seconds(10));
+    toy.scenario.lateness = false;  // it is no fault, but the client would oversleep
     const sim::RunResult run = toy.run(seed);
     INFO("seed " << seed);
     CHECK(complaint.empty());

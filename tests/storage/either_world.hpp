@@ -20,9 +20,10 @@ std::string outcome(const Result<T>& result) {
   return result ? "ok" : error_name(result.error());
 }
 
-inline void run_simulated(const std::function<Task<void>(Env&)>& program) {
+inline void run_simulated(const std::function<Task<void>(Env&)>& program,
+                          const WorldOptions& options = WorldOptions()) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    World world(seed, WorldOptions());
+    World world(seed, options);
     world.start(world.add_process(world.add_host("machine"), "program", program));
     INFO("seed " << seed);
     REQUIRE(test::run_to_end(world) == "");

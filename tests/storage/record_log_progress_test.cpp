@@ -45,7 +45,9 @@ Task<void> follows_progress(Env& env) {
 }
 
 TEST_CASE("a program learns of each batch as soon as it is durable") {
-  run_simulated(follows_progress);
+  WorldOptions on_time;  // a late program would find the next batch durable too
+  on_time.lateness = false;
+  run_simulated(follows_progress, on_time);
 }
 
 Task<void> reads_together(Env& env) {

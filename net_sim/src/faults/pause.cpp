@@ -30,6 +30,7 @@ InjectedFault detail::Stall::apply(WorldImpl& world) const {
 
 void ProcessInstance::freeze() noexcept {
   paused = true;
+  lateness.process_paused();
   executor.queue_next_resumption();
   clock.stop();
 }
@@ -51,6 +52,7 @@ void ProcessInstance::ask_to_stop() noexcept {
 void ProcessInstance::resume() {
   if (has_pause || host.suspended_at) return;
   paused = false;
+  lateness.process_resumed();
   // During the pause, `became_runnable` did not tell the world.
   if (!executor.idle()) world.runnable.push_back(this);
   for (TcpEnd* const end : std::exchange(settled, {})) end->settle_connect();

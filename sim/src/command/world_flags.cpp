@@ -109,6 +109,7 @@ void set_the_rest(const WorldFlags& flags, Scenario& scenario) {
   set_fault_aims(flags, scenario);
   if (flags.order && *flags.order == "mixed") scenario.order.reset();
   if (flags.order && *flags.order != "mixed") scenario.order = read_order(*flags.order);
+  if (flags.lateness) scenario.lateness = read_switch("--lateness", *flags.lateness);
   if (flags.heal) scenario.heal = read_heal(*flags.heal);
   if (flags.buggify) scenario.buggify = read_switch("--buggify", *flags.buggify);
   if (flags.swarm) scenario.profile.swarm = read_switch("--swarm", *flags.swarm);
@@ -155,6 +156,7 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   };
   add_unusual("--swarm", flags.swarm, scenario.profile.swarm == usual.profile.swarm);
   add_unusual("--order", flags.order, scenario.order == usual.order);
+  add("--lateness", flags.lateness);
   add_unusual("--heal", flags.heal, scenario.heal == usual.heal);
   add_unusual("--buggify", flags.buggify, scenario.buggify == usual.buggify);
   add_unusual("--iterations-max", flags.events_max, scenario.events_max == usual.events_max);
@@ -284,6 +286,9 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
       "Order in which ready tasks run: fifo, random, pct(DEPTH) (random priorities), or mixed "
       "(each seed chooses)",
       "POLICY", "mixed");
+  add("--lateness", flags.lateness,
+      "Let C++ processes run their tasks late, as a busy event loop does: on or off", "SWITCH",
+      "on");
   add("--heal", flags.heal,
       "Hosts that recover after the faults: all, subset (which must make progress alone), or "
       "random (each seed chooses)",

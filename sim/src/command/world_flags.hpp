@@ -31,6 +31,7 @@ struct WorldFlags {
   std::optional<std::string> targets;
   std::optional<std::string> swarm;
   std::optional<std::string> order;
+  std::optional<std::string> lateness;
   std::optional<std::string> heal;
   std::optional<std::string> buggify;
   std::optional<std::string> events_max;

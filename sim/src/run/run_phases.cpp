@@ -308,6 +308,7 @@ class Run final : PausedRun {
     for (const auto& action : sim_.heal_actions) action();
     const TimePoint start = world_.now() + time_of_pauses(sim_.facts.outage);
     sim_.settled();
+    if (sim_.is_catching_up && !run_until(world_.now())) return false;
     while (!sim_.all_met()) {
       const auto* const next = first_due();
       if (!run_until(start + next->within)) return false;

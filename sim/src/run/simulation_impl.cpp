@@ -217,6 +217,7 @@ World& Simulation::Impl::world() {
   if (scenario.link) options.link = *scenario.link;
   if (scenario.disk) options.disk = *scenario.disk;
   if (scenario.order) options.ready_order = *scenario.order;
+  if (!scenario.lateness || policy.runs_programs()) options.lateness = false;
   if (scenario.file_system) options.file_system = scenario.file_system;
   if (scenario.date) options.wall_start = *scenario.date;
   options.events_max = scenario.events_max;
@@ -325,10 +326,17 @@ void Simulation::Impl::stop(ProcessId process) {
 }
 
 void Simulation::Impl::limit_stop(ProcessId process) {
-  const TimePoint deadline = kill_times[process] = the_world->now() + stop_timeout_of(process);
-  the_world->at(deadline, [this, process, deadline] {
+  kill_after(process, stop_timeout_of(process));
+}
+
+// The time in which the process is late does not count.
+void Simulation::Impl::kill_after(ProcessId process, Duration time) {
+  const TimePoint deadline = kill_times[process] = the_world->now() + time;
+  the_world->at(deadline, [this, process, deadline, late = the_world->time_late(process)] {
     const auto found = kill_times.find(process);
-    if (found != kill_times.end() && found->second == deadline) kill_unstopped(process);
+    if (found == kill_times.end() || found->second != deadline) return;
+    const Duration credit = the_world->time_late(process) - late;
+    credit > Duration(0) ? kill_after(process, credit) : kill_unstopped(process);
   });
 }
 
@@ -445,6 +453,7 @@ void Simulation::Impl::settled() {
     return;
   }
   check_invariants();
+  if (is_catching_up) return;
   if (connections_) connections_->settled();
   if (phase == RunPhase::setup && set_up->is_done()) interrupt();
   for (Sometimes& possibility : possibilities) {
@@ -460,6 +469,7 @@ void Simulation::Impl::settled() {
 }
 
 void Simulation::Impl::check_invariants() {
+  is_catching_up = false;
   ++evaluations_;
   if (phase == RunPhase::faults) ++evaluations_during_faults_;
   for (const Invariant& invariant : invariants) {
@@ -468,6 +478,11 @@ void Simulation::Impl::check_invariants() {
     } catch (...) {
       return fail_or_rethrow("the invariant", invariant.name);
     }
+    // A task that is ready may be about to restore the condition. If its process is paused, that
+    // has to wait for the end of the pause, which comes with the end of the faults at the latest.
+    is_catching_up = the_world->catch_up();
+    if (is_catching_up) return;
+    if (phase <= RunPhase::faults && the_world->has_frozen_tasks()) continue;
     fail(invariant.name, tell(invariant.state), false);
     return;
   }

@@ -107,6 +107,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   }
   Duration stop_timeout_of(ProcessId process) const;
   void limit_stop(ProcessId process);  // kills it after that time
+  void kill_after(ProcessId process, Duration time);
   void stop(ProcessId process);
   void kill_unstopped(ProcessId process);
   // Like `fail`, for a check whose failure leaves the world able to run. A world of
@@ -236,6 +237,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::size_t helper_hosts = 0;
   std::optional<SetUp> set_up;
   std::uint64_t progress_of_setup = 0;  // does not show that the clients work
+  bool is_catching_up = false;          // the invariants wait for the tasks of late processes
   std::map<ProcessId, Duration> stop_timeouts;
   std::set<ProcessId> stopping;               // by `Simulation::stop`, and not ended yet
   std::map<ProcessId, TimePoint> kill_times;  // of some of these

@@ -43,11 +43,15 @@ class AwaitedStop {
     return true;
   }
 
-  // The time in which a library drains extends the deadline of its own process.
+  // The time in which a library drains extends the deadline of its own process, and so does the
+  // time in which that process is late.
   bool check_stopped_by(TimePoint deadline) {
     constexpr Duration step = std::chrono::milliseconds(10);
     constexpr Duration extension_max = std::chrono::minutes(2);
     std::vector<Duration> extensions(sim_.awaited.size());
+    std::vector<Duration> late_before;
+    late_before.reserve(sim_.awaited.size());
+    for (const ProcessId process : sim_.awaited) late_before.push_back(world_.time_late(process));
     for (bool waits = true; waits;) {
       const TimePoint now = world_.now();
       if (!wait_for_programs(now < deadline ? std::min(deadline, now + step) : now + step))
@@ -58,7 +62,10 @@ class AwaitedStop {
         if (!world_.running(process)) continue;
         if (world_.is_draining(process) && extensions[index] < extension_max)
           extensions[index] += step;
-        const bool has_time = world_.now() - deadline < extensions[index];
+        const Duration late = world_.time_late(process) - late_before[index];
+        const Duration overdue = world_.now() - deadline - late;
+        const bool has_time = overdue < extensions[index] ||
+                              (overdue == extensions[index] && world_.is_late(process));
         if (!has_time && !may_stop_later(process)) return false;
         waits = waits || has_time;
       }

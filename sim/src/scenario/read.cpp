@@ -185,6 +185,10 @@ constexpr std::array of_top{
            "cold or saved", "", "deprecated, and without effect: programs always start cold"},
     TopKey{"", "order", R"("mixed")", read_order, "mixed, fifo, random or pct(D), D from 1 to 16",
            "mixed", "order in which ready tasks run; mixed: each seed chooses one"},
+    TopKey{"", "lateness", "false",
+           [](const ConfigValue& value, Scenario& scenario) { value.boolean(scenario.lateness); },
+           "true or false", "true; false in a repro file",
+           "lets C++ processes run their tasks late, as a busy event loop does"},
     TopKey{"", "buggify", "true",
            [](const ConfigValue& value, Scenario& scenario) { value.boolean(scenario.buggify); },
            "true or false", "true", "enables the `buggify` probes in the programs under test"},
@@ -373,6 +377,8 @@ void read_root(const TomlValue& root, const WorldDescription* world, Scenario& s
   if (const auto* const links = root.find("links")) read_links(*links, scenario, reading);
   if (world != nullptr) set_nodes_to_hosts(root, *world, scenario);
   if (world != nullptr) read_config(root, *world, scenario, reading.problems);
+  // A repro file names all that its run needs, and those before 0.8.0 had no lateness.
+  if (scenario.repro && root.find("lateness") == nullptr) scenario.lateness = false;
   // A repro file has all faults of its run. Its times are too tight for further ones.
   auto& preemptions = scenario.profile.of(FaultKind::preempt).count_max;
   if (scenario.repro && scenario.listed && !preemptions) preemptions = 0;

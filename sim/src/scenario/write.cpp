@@ -52,6 +52,8 @@ void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world
   if (scenario.saved_starts)
     out.line("starts", toml_string(start_names[*scenario.saved_starts ? 1 : 0]));
   out.line("order", toml_string(scenario.order ? ready_order_name(*scenario.order) : mixed_order));
+  if (scenario.lateness == scenario.repro.has_value())  // otherwise it has its default
+    out.line("lateness", scenario.lateness ? "true" : "false");
   out.line("buggify", scenario.buggify ? "true" : "false");
   std::vector<ListedFault> branches;
   branches.reserve(scenario.branches.size());

@@ -12,6 +12,7 @@
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/core/logger.hpp"
 #include "piccolo/core/storage.hpp"
+#include "piccolo/core/time.hpp"
 
 namespace piccolo {
 
@@ -43,6 +44,19 @@ struct ProgramLine {
   End end = End::newline;
   bool is_assertion = false;       // written to `posix::assertions_path`
   bool is_in_checks_file = false;  // written to `posix::checks_path`; with neither, it was printed
+};
+
+// A moment in which a process ran none of its ready tasks: see `WorldOptions::lateness`.
+struct LateSpell {
+  enum class End : std::uint8_t {
+    only_delayed,
+    interleaved,  // an operation of the process has completed meanwhile, or a timer has fired
+    killed,
+  };
+  std::string_view task;  // the function of the task that was next
+  std::uint32_t line = 0;
+  Duration length{0};
+  End end = End::only_delayed;
 };
 
 // The base class for checks that watch what passes between programs and their kernels.
@@ -114,7 +128,8 @@ class Observer {
   virtual bool traces_calls() const { return false; }
   // The run has failed; the code that found the failure is on the stack. Called at most once.
   virtual void run_failed() {}
-  // Called after an event and all its immediate consequences, if a program ran or was affected.
+  // Called after an event and all its immediate consequences, if a program ran or was affected. A
+  // process that is late may still have ready tasks: see `World::catch_up`.
   virtual void settled() {}
   // Precedes `wrote` if the kernel takes only the first part of these bytes.
   virtual void write_shortened(const StreamEnd&, std::span<const std::byte> /*offered*/) {}
@@ -134,6 +149,8 @@ class Observer {
   virtual void program_buffered(ProcessId, std::string_view /*lines*/, bool /*is_lost*/) {}
   // `Probes::publish` has changed `World::state_of` for this process.
   virtual void state_changed(ProcessId) {}
+  // Called when the spell ends.
+  virtual void was_late(ProcessId, const LateSpell&) {}
 };
 
 }  // namespace piccolo

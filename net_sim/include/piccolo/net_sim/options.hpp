@@ -94,6 +94,9 @@ struct WorldOptions {
   // The order of ready tasks in each process. With `fifo`, simultaneous events come in the order in
   // which they were scheduled, otherwise in a random one.
   ReadyOrder ready_order = ReadyOrder::random;
+  // Now and then, a C++ process runs no task for a moment while its operations go on completing, as
+  // a busy event loop does. It has no effect with `fifo`.
+  bool lateness = true;
   // The wall clock at the start of the world: 2026-01-01T00:00:00Z.
   WallTime wall_start{std::chrono::seconds(1'767'225'600)};
   // Log lines of processes below this level are not even formatted.
@@ -114,6 +117,8 @@ struct WorldOptions {
   // If this is false, `Network::local_addresses` fails, as in a sandbox that forbids netlink
   // sockets.
   bool lists_local_addresses = true;
+
+  bool has_lateness() const noexcept { return lateness && ready_order != ReadyOrder::fifo; }
 };
 
 }  // namespace piccolo

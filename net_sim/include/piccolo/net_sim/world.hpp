@@ -119,6 +119,15 @@ class World {
   void terminate(ProcessId process);
   bool running(ProcessId process) const;
   bool is_draining(ProcessId process) const;  // see `Executor::Draining`
+  // Whether the process is late now (`WorldOptions::lateness`), and for how long it has been so
+  // since its start.
+  bool is_late(ProcessId process) const;
+  Duration time_late(ProcessId process) const;
+  // Lets all processes that are late run their ready tasks at once, and returns false if there are
+  // none. An observer may call it in `settled`, which is then called again.
+  bool catch_up();
+  // Whether a process was paused while it was late, and so cannot catch up yet.
+  bool has_frozen_tasks() const;
   // As if the process had called `Probes::reached`. Observers may call it.
   void reached(ProcessId process, std::string_view probe);
   // What the process has published with `Probes::publish` since its start. It is empty while the

@@ -108,6 +108,7 @@ struct Scenario {
   std::vector<LinkRule> links;      // single links; override `link`
   std::optional<DiskOptions> disk;  // all disks; if not set, the world or the seed chooses them
   std::optional<ReadyOrder> order;  // if not set, the seed chooses one
+  bool lateness = true;             // see `WorldOptions::lateness`
   Heal heal = Heal::drawn;
   // With `Heal::core`: the hosts that do not recover, and how they stay faulty ("n3 cut off"). If
   // empty, the seed chooses them.

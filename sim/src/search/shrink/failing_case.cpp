@@ -215,6 +215,7 @@ FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std
   made.network.assign(made.plan.begin(), others);
   made.plan.erase(made.plan.begin(), others);
   made.scenario.order = simulation.options.ready_order;
+  made.scenario.lateness = simulation.options.has_lateness();
   return made;
 }
 

@@ -89,7 +89,11 @@ void named_layout(Scenario& scenario) { scenario.layout_drawn = false; }
 void heal_all(Scenario& scenario) { scenario.heal = Heal::all; }
 void no_buggify(Scenario& scenario) { scenario.buggify = false; }
 void usual_kernels(Scenario& scenario) { scenario.usual_kernels = true; }
-void fifo(Scenario& scenario) { scenario.order = ReadyOrder::fifo; }
+void on_time(Scenario& scenario) { scenario.lateness = false; }
+void fifo(Scenario& scenario) {
+  scenario.order = ReadyOrder::fifo;
+  on_time(scenario);
+}
 void random_order(Scenario& scenario) {
   if (scenario.order != ReadyOrder::fifo) scenario.order = ReadyOrder::random;
 }
@@ -101,10 +105,10 @@ void all_of_it(Scenario& scenario) {
   }
 }
 
-constexpr Change changes[] = {all_of_it,     named_layout,       heal_all,           no_buggify,
-                              usual_kernels, plain_link,         same_latency,       no_defects,
-                              lossless,      without_duplicates, in_order,           fifo,
-                              random_order,  no_link_rules,      unlimited_bandwidth};
+constexpr Change changes[] = {
+    all_of_it,    named_layout, heal_all,      no_buggify,         usual_kernels, plain_link,
+    same_latency, no_defects,   lossless,      without_duplicates, in_order,      on_time,
+    fifo,         random_order, no_link_rules, unlimited_bandwidth};
 
 }  // namespace
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/core/detail/task_name.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
@@ -79,6 +80,22 @@ void LogObserver::process_started(ProcessId process) {
 void LogObserver::process_ended(ProcessId process, bool killed) {
   LogLine made = line_now(LineKind::process, process, killed ? "process killed" : "process ended");
   made.mark = killed ? LineMark::killed : LineMark::ended;
+  line(std::move(made));
+}
+
+// Most delays are short, and change no order.
+void LogObserver::was_late(ProcessId process, const LateSpell& spell) {
+  using enum LateSpell::End;
+  if (spell.end == only_delayed && spell.length < std::chrono::milliseconds(1)) return;
+  const std::string task =
+      fmt::format("`{}` at line {}", piccolo::detail::task_name(spell.task), spell.line);
+  const std::string by = spell.length == Duration(0) ? "" : " by " + format_duration(spell.length);
+  LogLine made = line_now(
+      LineKind::process, process,
+      spell.end == killed        ? fmt::format("is late{}: {} is ready, but never runs", by, task)
+      : spell.end == interleaved ? fmt::format("is late{}: other events came before {}", by, task)
+                                 : fmt::format("is late{}: {} had to wait", by, task));
+  made.is_routine = spell.end != killed;
   line(std::move(made));
 }
 

@@ -40,7 +40,9 @@ LogDetail detail_of(LineKind kind) {
 bool is_shown(const LogLine& line, LogDetail detail) {
   const bool is_failure = line.kind == LineKind::stream && line.text.starts_with("stream with ");
   if (detail == LogDetail::requests && (line.is_request_or_reply || is_failure)) return true;
-  const LogDetail needed = line.has_message ? LogDetail::streams : detail_of(line.kind);
+  const LogDetail needed = line.has_message  ? LogDetail::streams
+                           : line.is_routine ? LogDetail::logs
+                                             : detail_of(line.kind);
   return needed <= (detail > LogDetail::packets ? LogDetail::logs : detail);
 }
 

@@ -50,6 +50,7 @@ struct LogLine {
   std::string text;                        // one line
   LineMark mark = LineMark::none;
   bool has_message = false;  // it shows a text of `Simulation::describe_messages`; not in files
+  bool is_routine = false;   // about a process, but too frequent for a list of faults; not in files
   bool is_request_or_reply = false;  // a message is sent that is not just a hello or a heartbeat
 };
 

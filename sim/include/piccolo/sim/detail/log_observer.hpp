@@ -26,6 +26,7 @@ class LogObserver : public RunObserver {
   void fault_ended(const Fault& fault, const FaultScene& scene) final;
   void process_started(ProcessId process) final;
   void process_ended(ProcessId process, bool killed) final;
+  void was_late(ProcessId process, const LateSpell& spell) final;
   void listening(ProcessId process, const Endpoint& local) final;
   void connecting(ProcessId process, const Endpoint& remote) final;
   void connect_failed(ProcessId process, const Endpoint& remote, const std::error_code& code) final;

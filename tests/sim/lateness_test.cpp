@@ -1,0 +1,197 @@
+// A simulated process can be late, as a busy event loop is.
+
+#include <algorithm>
+#include <string>
+
+#include "catch.hpp"
+#include "piccolo/core/scope.hpp"
+#include "piccolo/core/with_grace.hpp"
+#include "piccolo/core/yield.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
+#include "piccolo/sim/scenario_file.hpp"
+#include "toy.hpp"
+
+namespace piccolo::test::lateness {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::uint64_t seeds = 40;
+
+// A transfer is open only while its task is ready, because it never has to wait.
+struct Books {
+  bool is_open = false;
+  bool was_seen_open = false;
+  bool was_left_open = false;
+};
+
+Task<void> audit(Env& env, Books& books) {
+  for (;;) {
+    const Result<void> slept = co_await env.clock.sleep_for(env.random.between(1ms, 3ms));
+    if (!slept) co_return;
+    books.was_seen_open |= books.is_open;
+  }
+}
+
+Task<void> transfer(Env& env, Books& books) {
+  books.was_left_open |= books.is_open;
+  books.is_open = false;
+  Scope scope(env.executor);
+  scope.spawn(audit(env, books));
+  for (Result<void> slept; slept;) {
+    books.is_open = true;
+    co_await yield();
+    books.is_open = false;
+    slept = co_await env.clock.sleep_for(env.random.between(1ms, 3ms));
+  }
+  co_await scope.join();
+}
+
+Toy bank_that_never(bool Books::* wrong, const FaultSet& faults = FaultSet::none()) {
+  return Toy(
+      [wrong](Simulation& sim) {
+        auto& books = sim.keep<Books>();
+        sim.add_node(sim.add_host("n1"), "n1", [&books](Env& env) { return transfer(env, books); });
+        sim.never("wrong", [&books, wrong] { return books.*wrong; });
+      },
+      faults);
+}
+
+Toy with_program(Task<void> (*program)(Env&)) {
+  Toy toy([program](Simulation& sim) {
+    sim.add_node(sim.add_host("n1"), "n1", program);
+    sim.always("nothing", [] { return true; });
+  });
+  toy.scenario.order = ReadyOrder::random;
+  return toy;
+}
+
+// 0 if there is none.
+std::uint64_t first_failing_seed(const Toy& toy, std::uint64_t count = seeds) {
+  for (std::uint64_t seed = 1; seed <= count; ++seed) {
+    if (toy.verdict(seed) != "passed") return seed;
+  }
+  return 0;
+}
+
+bool has_line(const std::vector<std::string>& lines, std::string_view words) {
+  return std::ranges::any_of(lines, [&](const std::string& line) { return line.contains(words); });
+}
+
+Task<void> wait_for_stop(Env& env) { co_await env.clock.sleep_for(Duration::max()); }
+
+Task<void> run_many_tasks(Env& env) {
+  Scope scope(env.executor);
+  for (int task = 0; task < 50'000; ++task) scope.spawn(wait_for_stop(env));
+  co_await scope.join();
+}
+
+Task<void> clean_up_in_steps(Env& env) {
+  for (int step = 0; step < 100; ++step) co_await env.clock.sleep_for(99us);
+}
+
+Task<void> stop_just_in_time(Env& env) {
+  co_await wait_for_stop(env);
+  co_await with_grace(env.clock, 1h, clean_up_in_steps(env));
+}
+
+Task<void> poll_without_waiting(Env& env) {
+  for (Result<void> slept; slept;) slept = co_await env.clock.sleep_for(0s);
+}
+
+TEST_CASE("lateness: a timer fires in the middle of another task's work, and the log says so") {
+  Toy toy = bank_that_never(&Books::was_seen_open);
+  const std::uint64_t seed = first_failing_seed(toy);
+  REQUIRE(seed != 0);
+  CHECK(has_line(toy.story(seed), "other events came before `piccolo::test::lateness::"));
+  toy.scenario.lateness = false;
+  CHECK(first_failing_seed(toy) == 0);
+  toy.scenario.lateness = true;
+  toy.scenario.order = ReadyOrder::fifo;
+  CHECK(first_failing_seed(toy) == 0);
+}
+
+TEST_CASE("lateness: a kill falls between two operations that complete at once") {
+  Toy toy = bank_that_never(&Books::was_left_open);
+  toy.scenario.order = ReadyOrder::random;
+  toy.scenario.listed.emplace();
+  for (int at = 10; at < 990; at += 10)
+    toy.scenario.listed->push_back({{}, std::to_string(at) + "ms kill n1, restart in 1ms"});
+  const std::uint64_t seed = first_failing_seed(toy);
+  REQUIRE(seed != 0);
+  CHECK(has_line(toy.story(seed), "is ready, but never runs"));
+}
+
+TEST_CASE("lateness: a condition that the ready tasks restore is not violated, even in a pause") {
+  CHECK(first_failing_seed(bank_that_never(&Books::is_open, FaultSet::parse("pause").value())) ==
+        0);
+}
+
+TEST_CASE("lateness: a task that never waits is found in every seed") {
+  Toy toy([](Simulation& sim) {
+    sim.options().spin_limit = 20'000;
+    sim.add_node(sim.add_host("n1"), "n1", &poll_without_waiting);
+  });
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) CHECK(toy.verdict(seed) == "spin");
+}
+
+TEST_CASE("lateness: a burst of 50,000 tasks is delayed by at most 10 ms") {
+  Duration longest{0};
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    World world(seed, WorldOptions());
+    const ProcessId node = world.add_process(world.add_host("n1"), "n1", &run_many_tasks);
+    world.start(node);
+    world.run_until(TimePoint(1s));
+    world.stop(node);
+    REQUIRE(world.run_until_idle());
+    REQUIRE(!world.running(node));
+    longest = std::max(longest, world.now() - TimePoint(1s));
+  }
+  CHECK(longest > 1ms);
+  CHECK(longest <= 10ms);
+}
+
+TEST_CASE("lateness: its delays do not count towards a stop timeout") {
+  Toy toy = with_program(&stop_just_in_time);
+  toy.scenario.stop_timeout = 10ms;
+  CHECK(first_failing_seed(toy) == 0);
+  toy.world.build = [](Simulation& sim) {
+    const ProcessId node = sim.add_node(sim.add_host("n1"), "n1", &stop_just_in_time);
+    sim.world().at(TimePoint(100ms), [&sim, node] { sim.stop(node); });
+  };
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed)
+    CHECK(!has_line(toy.story(seed), "did not stop within"));
+  toy.scenario.stop_timeout = 9ms;
+  CHECK(has_line(toy.story(1), "did not stop within"));
+}
+
+TEST_CASE("lateness: shrinking keeps it only if the failure needs it") {
+  const auto shrunk = [](const Toy& toy) {
+    sim::ShrinkOptions options;
+    options.fork = false;
+    options.jobs = 1;
+    return sim::shrink(toy.world, toy.scenario, first_failing_seed(toy), options).value().scenario;
+  };
+  CHECK(shrunk(bank_that_never(&Books::was_seen_open)).lateness);
+  Toy slow = with_program(&stop_just_in_time);
+  slow.scenario.stop_timeout = 1ms;
+  CHECK(!shrunk(slow).lateness);
+}
+
+TEST_CASE("lateness: a repro file has it only if it says so") {
+  const Toy toy = with_program(&wait_for_stop);
+  const auto has_lateness = [&toy](const std::string& text) {
+    const auto read = sim::parse_scenario(text, "file.toml", {&toy.world, 1}).value().scenario;
+    const std::string written = sim::to_toml(read, "toy");
+    CHECK(sim::parse_scenario(written, "file.toml", {&toy.world, 1})->scenario == read);
+    return read.lateness;
+  };
+  const std::string repro = "[repro]\nseed = 1\ninvariant = \"nothing\"\n";
+  CHECK(has_lateness("order = \"random\"\n"));
+  CHECK(!has_lateness("lateness = false\n"));
+  CHECK(!has_lateness("order = \"random\"\n" + repro));
+  CHECK(has_lateness("lateness = true\n" + repro));
+}
+
+}  // namespace
+}  // namespace piccolo::test::lateness
