@@ -130,6 +130,15 @@ test_soak() {
     python3 -B tests/service/soak.py build/release/bin/service_overload "$seconds"
 }
 
+# test_differential [PROGRAMS]
+test_differential() {
+    local programs=${1:-3000}
+    [[ $# -le 1 && $programs =~ ^[1-9][0-9]*$ ]] || die "'differential' takes a number of programs: ./dev test-long differential -- 500"
+    need "${build_packages[@]}" "${test_packages[@]}"
+    build release --target differential_tests
+    RC_PARAMS="seed=$((16#$(git rev-parse --short=8 HEAD))) max_success=$programs" build/release/bin/differential_tests
+}
+
 # test_upgrade [OPTION...]: the gate opens the stored data of all earlier releases.
 test_upgrade() {
     need git redis-tools
