@@ -61,7 +61,7 @@ bool Racer::is_held() noexcept {
     if (race.has_claimant_ended_ && (fiber_->cancel_requested() || loser() != nullptr)) return true;
     if (race.has_claimant_ended_ || race.claimant_ == nullptr || race.claimant_ == racer) continue;
     // A task of several steps cannot be withdrawn anyway, so two long loops need not take turns.
-    if (racer->effects_ > 0) continue;
+    if (effects_ > 0) continue;
     // A TLS write has its effect before it completes. It must not keep the others waiting for a
     // peer, and it succeeds if it is canceled.
     const Racer* claimant = race.claimant_;
@@ -79,10 +79,9 @@ bool Racer::is_held() noexcept {
 const Racer* Racer::loser() const noexcept {
   for (const Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) {
     const Fiber& fiber = racer->own_fiber_;
-    if (racer->race_.has_claimant_ended_ && racer->effects_ == 0 && fiber.cancel_requested() &&
-        !fiber.was_interrupted()) {
+    if (fiber.was_interrupted()) break;
+    if (racer->race_.has_claimant_ended_ && racer->effects_ == 0 && fiber.cancel_requested())
       return racer;
-    }
   }
   return nullptr;
 }

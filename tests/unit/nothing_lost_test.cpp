@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <variant>
@@ -74,6 +75,27 @@ Task<Result<void>> retry_forever(Clock& clock) {
 Task<void> say_goodbye(Clock& clock, Mailbox<int>& box) {
   co_await clock.sleep_for(1h);
   co_await with_grace(clock, 1s, box.send(9));
+}
+
+Task<Result<int>> next_of_either(Mailbox<int>& first, Mailbox<int>& second) {
+  Result<int> value = co_await first.receive();
+  if (!value) value = co_await second.receive();
+  co_return value;
+}
+
+Task<void> throw_at_value(Mailbox<int>& box) {
+  co_await box.receive();
+  throw std::runtime_error("a value");
+}
+
+Task<bool> race_throws(ManualWorld& world, Mailbox<int>& first, Mailbox<int>& second) {
+  try {
+    co_await race(world.executor, throw_at_value(first),
+                  with_grace(world.clock, 1h, second.receive()));
+  } catch (const std::runtime_error&) {
+    co_return true;
+  }
+  co_return false;
 }
 
 Task<void> count_wake_up(Changes& changes, int& count) {
@@ -242,6 +264,64 @@ TEST_CASE("race: a loser can clean up in `with_grace`, but begins nothing there"
     CHECK(won.index() == 0);
     CHECK(farewells.size() == 1);
     CHECK(other.size() == 1);
+    CHECK(world.elapsed() == 0s);
+  });
+}
+
+TEST_CASE("race: a single call beside a loop keeps its value if an outer racer wins") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> inner(1);
+    Mailbox<int> outer(1);
+    Mailbox<int> from(1);
+    Mailbox<int> to(1);
+    from.try_send(0);
+    auto nested = race(world.executor, inner.receive(), pass_on(from, to));
+    const auto won = run_late(world, race(world.executor, std::move(nested), outer.receive()), [&] {
+      outer.try_send(2);
+      inner.try_send(1);
+    });
+    CHECK(std::get<1>(won) == 2);
+    CHECK(inner.size() == 1);
+  });
+}
+
+TEST_CASE("race: the loser of an outer race can clean up too") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> stop(1);
+    Mailbox<int> farewells(1);
+    auto nested =
+        race(world.executor, say_goodbye(world.clock, farewells), world.clock.sleep_for(2h));
+    run_late(world, race(world.executor, std::move(nested), stop.receive()),
+             [&] { stop.try_send(1); });
+    CHECK(farewells.size() == 1);
+  });
+}
+
+TEST_CASE("race: a call that has failed is no step of a task") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> closed(1);
+    Mailbox<int> open(1);
+    Mailbox<int> other(1);
+    closed.close();
+    const auto won =
+        run_late(world, race(world.executor, next_of_either(closed, open), other.receive()), [&] {
+          other.try_send(2);
+          open.try_send(1);
+        });
+    CHECK(std::get<1>(won) == 2);
+    CHECK(open.size() == 1);
+  });
+}
+
+TEST_CASE("race: a racer that throws does not leave the others waiting") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> first(1);
+    Mailbox<int> second(1);
+    CHECK(run_late(world, race_throws(world, first, second), [&] {
+      first.try_send(1);
+      second.try_send(2);
+    }));
+    CHECK(second.size() == 1);
     CHECK(world.elapsed() == 0s);
   });
 }

@@ -154,7 +154,9 @@ Task<Result<void>> InboxState::transfer(Workers& workers, Side side, const Move&
       const std::scoped_lock lock(mutex_);
       if (waiting.has_turn()) {
         fiber->took_effect();
-        co_return move_one(side, move);
+        const Result<void> moved = move_one(side, move);
+        if (!moved) fiber->undo_effect();
+        co_return moved;
       }
       woken = std::make_shared<Changes>();
       waiting.set_waker(workers.waker_of(woken));

@@ -126,7 +126,14 @@ class BasicOperation : public Operation {
   // Called by the backend, once. The operation may be destroyed soon after.
   void finish(Result<T> result) noexcept {
     result_ = std::move(result);
-    if constexpr (Derived::takes_effect) this->fiber_->took_effect();
+    if constexpr (Derived::takes_effect) {
+      // A failure may win a race, but has consumed nothing.
+      if (result_.has_value()) {
+        this->fiber_->took_effect();
+      } else {
+        this->claim();
+      }
+    }
     this->wake();
   }
 

@@ -2,7 +2,7 @@
 
 // race(executor, a, b, ...): runs two or more tasks or operations concurrently and returns the
 // result of the one that ends first. The others are canceled and awaited, and their results are
-// dropped. If a task throws, `race` rethrows the exception.
+// dropped. If a task throws, `race` drops all results and rethrows the exception.
 //
 // Among single calls, such as `box.receive()`, `mutex.lock()` and `stream.read_line()`, at most one
 // takes effect, and that one wins. What the others would have consumed stays where it was. The same
@@ -45,12 +45,17 @@ Task<void> run_racer(Task<T> task, RaceState<Outcome>* state) {
     state->scope.cancel();
     return racer.end();
   };
-  if constexpr (std::is_void_v<T>) {
-    co_await std::move(task);
-    if (wins()) state->winner.emplace(std::in_place_index<Index>);
-  } else {
-    T result = co_await std::move(task);
-    if (wins()) state->winner.emplace(std::in_place_index<Index>, std::move(result));
+  try {
+    if constexpr (std::is_void_v<T>) {
+      co_await std::move(task);
+      if (wins()) state->winner.emplace(std::in_place_index<Index>);
+    } else {
+      T result = co_await std::move(task);
+      if (wins()) state->winner.emplace(std::in_place_index<Index>, std::move(result));
+    }
+  } catch (...) {
+    wins();  // so that no racer stays held
+    throw;
   }
 }
 

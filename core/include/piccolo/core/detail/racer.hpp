@@ -12,6 +12,8 @@
 // * It starts another operation, and so turns out to be a task of several steps. It gives up the
 //   claim, and the operations that were held are tried again, before its own.
 //
+// A racer that has had an effect before is a task of several steps, and is never held.
+//
 // A race inside a racer shares that racer's claim, so nested races behave like a single one. The
 // outer racers then stay held until the inner race has returned.
 //
@@ -85,7 +87,7 @@ class Racer {
   void claim() noexcept;
   void release() noexcept;
   void took_effect() noexcept;
-  // The last effect has only moved data into a buffer, where the next call will find it.
+  // The last effect has failed, or has only moved data into a buffer for the next call.
   void undo_effect() noexcept;
   // Returns true if this racer is the winner so far. The others must have been canceled.
   bool end() noexcept;
