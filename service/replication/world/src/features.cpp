@@ -85,7 +85,7 @@ void check_leader_tasks(const Stage& stage, const GroupOfUser& group) {
       "one leader task runs",
       [&stage, has_too_many] { return !has_too_many() && leader_has_its_task(stage); },
       [&referee, has_too_many]() -> std::string {
-        if (!has_too_many()) return "no healthy member leads and runs its leader task";
+        if (!has_too_many()) return "no healthy member leads and runs the leader task of its term";
         return fmt::format(
             "{} leader tasks are running; a task must return when an await fails with "
             "`operation_canceled`",

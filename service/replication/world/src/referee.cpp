@@ -24,8 +24,13 @@ constexpr std::string_view task_check = "leader tasks";
 }  // namespace
 
 Referee::Referee(sim::Simulation& sim, const Subject& subject, const Subject* old,
-                 TimeChecks& times)
-    : sim_(sim), subject_(subject), old_(old), times_(times), reference_(subject, old) {
+                 const sim::ConsensusChecks& checks, TimeChecks& times)
+    : sim_(sim),
+      subject_(subject),
+      old_(old),
+      checks_(checks),
+      times_(times),
+      reference_(subject, old) {
   for (const std::string_view check : {deterministic_check, snapshot_check, invariant_check,
                                        upgrade_check, exception_check, timer_check})
     sim.group_by_name(std::string(check));
@@ -372,7 +377,7 @@ void Referee::check_view(const Copy& copy, std::uint64_t hash) {
 
 bool Referee::leads(const Copy& copy, std::uint64_t fence) {
   ++leader_tasks_;
-  served_.insert(copy.node);
+  served_[copy.node] = checks_.led_by(copy.node);
   return judge([&] {
     count(task_check);
     if (fences_.insert(fence).second && fence > fence_before_restore_) return;

@@ -35,7 +35,8 @@ struct Copy {
 
 class Referee {
  public:
-  Referee(sim::Simulation& sim, const Subject& subject, const Subject* old, TimeChecks& times);
+  Referee(sim::Simulation& sim, const Subject& subject, const Subject* old,
+          const sim::ConsensusChecks& checks, TimeChecks& times);
 
   // Call it before anything else, within the run. Returns false if the run has failed.
   bool begin();
@@ -90,8 +91,11 @@ class Referee {
     --leader_tasks_;
     if (!has_returned) served_.erase(copy.node);
   }
-  // Whether the node's latest leader task is running, or has returned by itself.
-  bool has_leader_task(std::size_t node) const { return served_.contains(node); }
+  // Whether the task for the term that the node leads is running, or has returned by itself.
+  bool has_leader_task(std::size_t node) const {
+    const auto served = served_.find(node);
+    return served != served_.end() && served->second == checks_.led_by(node);
+  }
 
   const AnyMachine& latest() const noexcept { return reference_.latest(false); }
   std::optional<Duration> next_timer() const noexcept { return next_timer_; }
@@ -144,6 +148,7 @@ class Referee {
   sim::Simulation& sim_;
   const Subject& subject_;
   const Subject* const old_;
+  const sim::ConsensusChecks& checks_;
   TimeChecks& times_;
   Reference reference_;
   std::optional<std::pair<std::size_t, std::size_t>> divergence_;
@@ -160,7 +165,7 @@ class Referee {
   std::set<std::uint64_t> fences_;
   std::uint64_t fence_before_restore_ = 0;
   std::size_t leader_tasks_ = 0;
-  std::set<std::size_t> served_;  // see `has_leader_task`
+  std::map<std::size_t, raft::Term> served_;  // by node; see `has_leader_task`
   std::uint64_t timers_ = 0;
   std::uint64_t watches_ = 0;
   std::uint64_t acknowledged_ = 0;

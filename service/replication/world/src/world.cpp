@@ -135,8 +135,8 @@ void build_world(sim::Simulation& sim, const Subjects& subjects) {
                                 }};
   auto& checks = sim.keep<sim::ConsensusChecks>(sim, nodes, files, false);
   auto& times = sim.keep<TimeChecks>(sim, checks, nodes);
-  auto& referee =
-      sim.keep<Referee>(sim, subjects.current, subjects.old ? &*subjects.old : nullptr, times);
+  auto& referee = sim.keep<Referee>(sim, subjects.current, subjects.old ? &*subjects.old : nullptr,
+                                    checks, times);
   audited = &referee;
   auto& group = sim.keep<Group>(sim, checks, referee, times, subjects.old.has_value());
   sim.healthy_subset(nodes / 2 + 1);
