@@ -95,6 +95,18 @@ Task<void> stop_just_in_time(Env& env) {
   co_await with_grace(env.clock, 1h, clean_up_in_steps(env));
 }
 
+Task<void> transfer_at_last_moment(Env& env, Books& books) {
+  co_await env.clock.sleep_for(1s - 1us);
+  books.is_open = true;
+  for (int step = 0; step < 1000; ++step) co_await yield();
+  books.is_open = false;
+  co_await wait_for_stop(env);
+}
+
+Task<void> end_at_once(Env& /*env*/) {
+  for (int step = 0; step < 1000; ++step) co_await yield();
+}
+
 Task<void> poll_without_waiting(Env& env) {
   for (Result<void> slept; slept;) slept = co_await env.clock.sleep_for(0s);
 }
@@ -125,6 +137,30 @@ TEST_CASE("lateness: a kill falls between two operations that complete at once")
 TEST_CASE("lateness: a condition that the ready tasks restore is not violated, even in a pause") {
   CHECK(first_failing_seed(bank_that_never(&Books::is_open, FaultSet::parse("pause").value())) ==
         0);
+}
+
+TEST_CASE("lateness: a host outside the healthy subset is not paused in the middle of its work") {
+  Toy toy([](Simulation& sim) {
+    auto& books = sim.keep<Books>();
+    sim.add_node(sim.add_host("n1"), "n1", &wait_for_stop);
+    sim.add_node(sim.add_host("n2"), "n2",
+                 [&books](Env& env) { return transfer_at_last_moment(env, books); });
+    sim.healthy_subset(1);
+    sim.never("wrong", [&books] { return books.is_open; });
+  });
+  toy.scenario.order = ReadyOrder::random;
+  toy.scenario.heal = sim::Heal::core;
+  toy.scenario.broken = {{{}, "n2 paused"}};
+  CHECK(first_failing_seed(toy) == 0);
+}
+
+TEST_CASE("lateness: a node that ends at once causes its warning in every seed") {
+  const Toy toy = with_program(&end_at_once);
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    CHECK(std::ranges::any_of(toy.run(seed).totals.warnings, [](const sim::RunWarning& each) {
+      return each.text.contains("ended as soon as it started");
+    }));
+  }
 }
 
 TEST_CASE("lateness: a task that never waits is found in every seed") {

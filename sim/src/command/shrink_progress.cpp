@@ -83,7 +83,8 @@ std::string shrink_summary(const ShrinkResult& result) {
   for (const SiteCount& each : result.sites) {
     if (each.fired > 0) fired += fmt::format("`buggify` fires in it: {}\n", each.site);
   }
-  if (result.scenario.lateness) fired += "it needs lateness: a process runs its tasks late\n";
+  if (result.scenario.lateness && result.end == ShrinkEnd::smallest)
+    fired += "it needs lateness: a process runs its tasks late\n";
   return row("", "before", "after") + row("faults", grouped(before.faults), grouped(after.faults)) +
          row("hosts", grouped(before.hosts), grouped(after.hosts)) +
          row("duration", format_duration(before.duration), format_duration(after.duration)) +

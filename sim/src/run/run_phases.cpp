@@ -296,7 +296,13 @@ class Run final : PausedRun {
   // Ends the fault phase and waits for the `eventually` conditions.
   bool recover() {
     sim_.set_clocks_right();
-    core_.inject(core_.choose());
+    const std::vector<BrokenHost> broken = core_.choose();
+    // A host that stays paused could never finish the work in which it is late.
+    while (std::ranges::contains(broken, BrokenHost::Way::paused, &BrokenHost::way) &&
+           world_.catch_up()) {
+      if (!run_until(world_.now())) return false;
+    }
+    core_.inject(broken);
     if (!sim_.facts.lost_hosts.empty() && !run_until(world_.now() + time_to_meet_loss))
       return false;
     if (sim_.is_logging()) {

@@ -394,7 +394,7 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   kill_times.erase(process);
   restarts.process_ended(process);
   if (killed) return output.killed(process);
-  if (the_world->now() == TimePoint() && phase != RunPhase::setup &&
+  if (the_world->now() == TimePoint(the_world->time_late(process)) && phase != RunPhase::setup &&
       policy.kind != WorldKind::stress_test) {
     warn(fmt::format("{} ended as soon as it started; keep it running, so that faults can hit it",
                      the_world->process_name(process)),
