@@ -1,4 +1,4 @@
-"""Finds the files of a checkout that differ from a release."""
+"""Finds the files of a checkout that differ from a commit."""
 
 import subprocess
 from pathlib import Path
@@ -13,8 +13,8 @@ def _git(root: Path, command: str, *words: str) -> set[str] | None:
     return set(filter(None, done.stdout.split("\0"))) if done.returncode == 0 else None
 
 
-def changed_since(root: Path, release: str) -> set[str] | None:
-    """The files that are new, edited or deleted. None if this checkout lacks the release's commit."""
-    edited = _git(root, "diff", "--name-only", "--relative", "--no-renames", release, "--")
+def changed_since(root: Path, commit: str) -> set[str] | None:
+    """The files that are new, edited or deleted. None if this checkout lacks that commit."""
+    edited = _git(root, "diff", "--name-only", "--relative", "--no-renames", commit, "--")
     added = _git(root, "ls-files", "--others", "--exclude-standard")
     return None if edited is None or added is None else edited | added

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs clang-tidy, flake8, mypy, shellcheck and ESLint on all files that are not in tests/lint/exempt.txt.
 
-clang-tidy and mypy are slow, so --since limits them to what differs from a release. clang-tidy also leaves out what has passed
+clang-tidy and mypy are slow, so --since limits them to what differs from a commit. clang-tidy also leaves out what has passed
 with the same content (passes.py).
 Findings: exit code 1. Usage errors, a missing linter or a changed exempt list: 2.
 """
@@ -72,26 +72,26 @@ def run_linter(root: Path, command: list[str], names: list[str]) -> str:
     return f"{done.stdout}{done.stderr}{command[0]}: exit code {done.returncode}\n" if done.returncode else ""
 
 
-def differs_beyond_comments(root: Path, name: str, release: str) -> bool:
+def differs_beyond_comments(root: Path, name: str, base: str) -> bool:
     def settings_in(text: str) -> list[str]:
         return [line for line in text.splitlines() if not line.lstrip().startswith("#")]
 
-    old = subprocess.run(["git", "show", f"{release}:./{name}"], cwd=root, capture_output=True, text=True, check=False)
+    old = subprocess.run(["git", "show", f"{base}:./{name}"], cwd=root, capture_output=True, text=True, check=False)
     file = root / name
     return old.returncode != 0 or not file.exists() or settings_in(old.stdout) != settings_in(file.read_text(encoding="utf-8"))
 
 
-def files_to_check(root: Path, names: list[str], release: str | None) -> set[str]:
-    """The files that differ from the release, including deleted ones. All of `names` if that cannot tell what needs a check."""
-    if release is None:
+def files_to_check(root: Path, names: list[str], base: str | None) -> set[str]:
+    """The files that differ from that commit, including deleted ones. All of `names` if that cannot tell what needs a check."""
+    if base is None:
         return set(names)
-    changed = changed_since(root, release)
+    changed = changed_since(root, base)
     if changed is None:
-        print(f"linters: this checkout lacks the commit {release}, so all files are checked")
+        print(f"linters: this checkout lacks the commit {base}, so all files are checked")
         return set(names)
     for settings, language in ((".clang-tidy", "C++"), (".mypy.ini", "Python")):
-        if any(Path(name).name == settings and differs_beyond_comments(root, name, release) for name in changed):
-            print(f"linters: a file {settings} differs from {release}, so all {language} files are checked")
+        if any(Path(name).name == settings and differs_beyond_comments(root, name, base) for name in changed):
+            print(f"linters: a file {settings} differs from {base}, so all {language} files are checked")
             changed.update(name for name in names if language_of(root / name) == language)
     return changed
 
@@ -153,7 +153,7 @@ def run_linters(root: Path, names: list[str], arguments: argparse.Namespace) -> 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--root", type=Path, default=Path(__file__).resolve().parents[2])
-    parser.add_argument("--since", metavar="COMMIT", help="give clang-tidy and mypy only what differs from this release")
+    parser.add_argument("--since", metavar="COMMIT", help="give clang-tidy and mypy only what differs from this commit")
     parser.add_argument("build", type=Path, help="a tree in the checkout, configured for clang++-22 without precompiled headers")
     parser.add_argument("files", nargs="*", type=Path, help="default: all files of the project")
     arguments = parser.parse_args()
