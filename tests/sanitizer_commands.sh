@@ -1,9 +1,11 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # the lists of packages are those of dev
-# `./dev sanitize`, which is part of the gate, and the long tests with sanitizers. `dev` reads this file.
+# `./dev sanitize`, whose part `address` is in the gate, and the long tests with sanitizers. `dev` reads this file.
 
-# The gate runs only the sample below of these components. It runs all tests of the others, and so of each new one.
+# The gate runs only the sample below of these components. It runs the tests of all others, and so of each new one.
 sampled_components=(net_sim web sim frameworks reports posix programs images store_world store_real cli examples stored docs tools)
+# These test the compiler's errors, or the checks and tools of a world. Their production code also runs in the other tests.
+tests_of_checks='.*:misuse|unit:task: .*|replication:(feature_)?mistakes_test|raft:explore_test|node: sim_config'
 # Real members, with their commands.
 real_store_tests='cli_(store|member|loading_member|operation|backup|tls|demo)|store_clients|store_hash_locks'
 # `piccolo run` never runs in production, and is a third of the build. So the long test `sanitize-run` has its sample and its fuzzers.
@@ -40,8 +42,7 @@ sanitize_address() {
     mapfile -t fuzzers < <(fuzzers_except "${run_fuzzers[@]}")
     build_for_address_sanitizer
     build_product piccolo
-    # The tests named `misuse` only run the compiler.
-    run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" -E ':misuse$' || status=1
+    run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" -E "^($tests_of_checks)\$" || status=1
     run_ctest asan -R "^($real_store_tests)\$" || status=1
     build/asan/bin/piccolo sim --seeds 1..100 --shard none || status=1
     build/asan/bin/piccolo sim --world store --seeds 1..20 --shard none || status=1
