@@ -201,12 +201,20 @@ TEST_CASE("a leader task that does not end when it is canceled is found") {
 }
 
 TEST_CASE("a sole voter whose vote is written slowly runs its leader task") {
-  const sim::CheckResult result = sim::check(
-      world_with_task(&count_rings), 4,
-      {"--nodes", "2", "--administrators", "1", "--restores", "0", "--divergence", "0",
-       "--duration", "10s", "--fault", "0s slow the disk of n1 by 15ms for 10s in files vote",
-       "--fault", "0s slow the disk of n2 by 15ms for 10s in files vote", "--jobs", "1", "--shard",
-       "none"});
+  // A snapshot must end while the vote is written, which happens in few seeds.
+  const sim::CheckResult result =
+      sim::check(world_with_task(&count_rings), test::sanitized ? 4 : 100,
+                 {"--nodes",          "2",
+                  "--administrators", "1",
+                  "--restores",       "0",
+                  "--divergence",     "0",
+                  "--audits",         "0",
+                  "--clients",        "2",
+                  "--duration",       "10s",
+                  "--fault",          "0s slow the disk of n1 by 15ms for 10s in files vote",
+                  "--fault",          "0s slow the disk of n2 by 15ms for 10s in files vote",
+                  "--jobs",           "1",
+                  "--shard",          "none"});
   INFO(result.report());
   CHECK(result);
 }

@@ -146,7 +146,8 @@ TEST_CASE("lateness: a host outside the healthy subset is not paused in the midd
     sim.add_node(sim.add_host("n2"), "n2",
                  [&books](Env& env) { return transfer_at_last_moment(env, books); });
     sim.healthy_subset(1);
-    sim.never("wrong", [&books] { return books.is_open; });
+    // During the faults, a violation would make the process catch up before it is paused.
+    sim.never("wrong", [&sim, &books] { return sim.healed() && books.is_open; });
   });
   toy.scenario.order = ReadyOrder::random;
   toy.scenario.heal = sim::Heal::core;
