@@ -7,6 +7,18 @@
 #include "piccolo/core/operation.hpp"
 
 namespace piccolo::detail {
+namespace {
+
+// The racers of an inner race are concurrent, so the effects of one are no earlier steps of
+// another. They only set this bit of the outer racer's count, and become one of its steps when the
+// inner race returns.
+constexpr std::uint64_t inner_effects = std::uint64_t{1} << 63U;
+
+constexpr std::uint64_t steps_among(std::uint64_t effects) noexcept {
+  return effects & ~inner_effects;
+}
+
+}  // namespace
 
 Race::Race(Fiber& opener) noexcept : outer_(opener.racer_) {
   if (outer_ != nullptr) outer_->inner_ = this;
@@ -14,7 +26,9 @@ Race::Race(Fiber& opener) noexcept : outer_(opener.racer_) {
 
 Race::~Race() {
   PICCOLO_ASSERT(racers_ == nullptr, "a race was destroyed before its racers");
-  if (outer_ != nullptr) outer_->inner_ = nullptr;
+  if (outer_ == nullptr) return;
+  outer_->inner_ = nullptr;
+  if ((outer_->effects_ & inner_effects) != 0) outer_->effects_ = steps_among(outer_->effects_) + 1;
 }
 
 // An operation that is tried again may complete and take the claim. The later ones are then held
@@ -39,6 +53,7 @@ Racer::Racer(Race& race, Fiber& fiber) noexcept : race_(race), own_fiber_(fiber)
 
 Racer::~Racer() {
   if (race_.claimant_ == this) race_.has_claimant_ended_ = true;
+  if (effects_ > 0 && race_.outer_ != nullptr) race_.outer_->effects_ |= inner_effects;
   fiber_->racer_ = nullptr;
   Racer** place = &race_.racers_;
   while (*place != this) place = &(*place)->next_;
@@ -56,12 +71,14 @@ Racer::Deputy::~Deputy() {
 }
 
 bool Racer::is_held() noexcept {
+  std::uint64_t steps = 0;  // that have led from the start of `racer` to this call
   for (const Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) {
+    steps += steps_among(racer->effects_);
     const Race& race = racer->race_;
     if (race.has_claimant_ended_ && (fiber_->cancel_requested() || loser() != nullptr)) return true;
     if (race.has_claimant_ended_ || race.claimant_ == nullptr || race.claimant_ == racer) continue;
     // A task of several steps cannot be withdrawn anyway, so two long loops need not take turns.
-    if (effects_ > 0) continue;
+    if (steps > 0) continue;
     // A TLS write has its effect before it completes. It must not keep the others waiting for a
     // peer, and it succeeds if it is canceled.
     const Racer* claimant = race.claimant_;
@@ -79,9 +96,8 @@ bool Racer::is_held() noexcept {
 const Racer* Racer::loser() const noexcept {
   for (const Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) {
     const Fiber& fiber = racer->own_fiber_;
-    if (fiber.was_interrupted()) break;
-    if (racer->race_.has_claimant_ended_ && racer->effects_ == 0 && fiber.cancel_requested())
-      return racer;
+    if (fiber.was_interrupted() || steps_among(racer->effects_) > 0) break;
+    if (racer->race_.has_claimant_ended_ && fiber.cancel_requested()) return racer;
   }
   return nullptr;
 }
@@ -116,11 +132,12 @@ void Racer::release() noexcept {
 
 void Racer::took_effect() noexcept {
   claim();
-  for (Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) ++racer->effects_;
+  ++effects_;
 }
 
 void Racer::undo_effect() noexcept {
-  for (Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) --racer->effects_;
+  PICCOLO_ASSERT(steps_among(effects_) > 0, "a racer has no effect to undo");
+  --effects_;
 }
 
 bool Racer::end() noexcept {

@@ -40,11 +40,11 @@ Task<Result<void>> Stream::read_ahead(std::size_t bytes) {
   while (ahead.unread().size() < bytes) {
     const auto got = co_await read_some(ahead.inbox());
     if (!got) co_return failure(got.error());
+    const Fiber* const fiber = co_await this_fiber();
+    fiber->undo_effect();
     if (backend_ == nullptr) co_return failure(std::errc::operation_canceled);  // closed meanwhile
     if (*got == 0) co_return failure(Errc::end_of_stream);
     ahead.keep(*got);
-    const Fiber* const fiber = co_await this_fiber();
-    fiber->undo_effect();
   }
   co_return Result<void>();
 }

@@ -8,6 +8,7 @@ Task<Result<void>> read_exactly(Stream& stream, std::span<std::byte> buffer) {
   const Fiber* const fiber = co_await this_fiber();
   for (std::size_t filled = 0; filled < buffer.size();) {
     const auto got = co_await stream.read_some(buffer.subspan(filled));
+    if (got && filled + *got < buffer.size()) fiber->undo_effect();
     if (!got || *got == 0) {
       // If another task has closed the stream, it may have destroyed it too.
       const bool is_closed = !got && is_canceled(got.error()) && !fiber->cancel_requested();
@@ -15,7 +16,6 @@ Task<Result<void>> read_exactly(Stream& stream, std::span<std::byte> buffer) {
       co_return got ? failure(Errc::end_of_stream) : failure(got.error());
     }
     filled += *got;
-    if (filled < buffer.size()) fiber->undo_effect();
   }
   co_return Result<void>();
 }

@@ -15,6 +15,7 @@ piccolo_test(unit_tests
     listener_test.cpp
     logger_test.cpp
     mailbox_test.cpp
+    nested_races_test.cpp
     nothing_lost_test.cpp
     race_test.cpp
     random_test.cpp

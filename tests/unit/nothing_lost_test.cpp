@@ -83,6 +83,33 @@ Task<Result<int>> next_of_either(Mailbox<int>& first, Mailbox<int>& second) {
   co_return value;
 }
 
+Task<Result<int>> next_after_end(Stream& stream, bool reads_line, Mailbox<int>& box) {
+  if (reads_line) {
+    const Result<std::string> line = co_await stream.read_line();
+    CHECK(line.error() == Errc::end_of_stream);
+  } else {
+    std::array<std::byte, 4> buffer{};
+    const Result<void> filled = co_await read_exactly(stream, buffer);
+    CHECK(filled.error() == Errc::end_of_stream);
+  }
+  co_return co_await box.receive();
+}
+
+Task<Result<int>> next_after(Clock& clock, Duration delay, Mailbox<int>& box) {
+  co_await clock.sleep_for(delay);
+  co_return co_await box.receive();
+}
+
+Task<void> send_two(Mailbox<int>& box) {
+  co_await box.send(2);
+  co_await box.send(3);
+}
+
+Task<void> flush_when_canceled(Clock& clock, Mailbox<int>& box) {
+  co_await clock.sleep_for(1h);
+  co_await with_grace(clock, 1h, send_two(box));
+}
+
 Task<void> throw_at_value(Mailbox<int>& box) {
   co_await box.receive();
   throw std::runtime_error("a value");
@@ -285,6 +312,44 @@ TEST_CASE("race: a single call beside a loop keeps its value if an outer racer w
   });
 }
 
+TEST_CASE("race: a single call in `with_grace` beside a loop keeps its value too") {
+  for (const Duration delay : {0s, 1s}) {  // after the delay, the loop has ended already
+    in_any_order([&](ManualWorld& world) {
+      Mailbox<int> inner(1);
+      Mailbox<int> outer(1);
+      Mailbox<int> from(1);
+      Mailbox<int> to(1);
+      from.try_send(0);
+      auto nested =
+          race(world.executor, with_grace(world.clock, 1h, next_after(world.clock, delay, inner)),
+               pass_on(from, to));
+      run_late(world, race(world.executor, std::move(nested), outer.receive()), [&] {
+        outer.try_send(2);
+        inner.try_send(1);
+      });
+      CHECK(outer.size() == 0);
+      CHECK(inner.size() == 1);
+    });
+  }
+}
+
+TEST_CASE("race: a loop with a race of its own goes on while another racer cleans up") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> orders(1);
+    Mailbox<int> stop(1);
+    Desk desk;
+    orders.try_send(1);
+    auto producer = race(world.executor, stop.receive(), flush_when_canceled(world.clock, orders));
+    run_late(world,
+             race(world.executor, take_orders(world.executor, world.clock, orders, desk),
+                  std::move(producer)),
+             [&] { stop.try_send(1); });
+    if (orders.size() > 0) desk.orders.push_back(world.run(next_or_zero(orders)));
+    CHECK(desk.orders == std::vector{1, 2, 3});
+    CHECK(world.elapsed() == 0s);
+  });
+}
+
 TEST_CASE("race: the loser of an outer race can clean up too") {
   in_any_order([](ManualWorld& world) {
     Mailbox<int> stop(1);
@@ -311,6 +376,26 @@ TEST_CASE("race: a call that has failed is no step of a task") {
     CHECK(std::get<1>(won) == 2);
     CHECK(open.size() == 1);
   });
+}
+
+TEST_CASE("race: a read that has failed at the end of a stream is no step of a task") {
+  for (const bool reads_line : {true, false}) {
+    in_any_order([&](ManualWorld& world) {
+      FakeStream backend;
+      Stream stream(backend);
+      Mailbox<int> open(1);
+      Mailbox<int> other(1);
+      backend.end();
+      run_late(world,
+               race(world.executor, next_after_end(stream, reads_line, open), other.receive()),
+               [&] {
+                 other.try_send(2);
+                 open.try_send(1);
+               });
+      CHECK(other.size() == 0);
+      CHECK(open.size() == 1);
+    });
+  }
 }
 
 TEST_CASE("race: a racer that throws does not leave the others waiting") {
