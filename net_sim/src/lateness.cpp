@@ -25,6 +25,10 @@ constexpr Duration lateness_budget_max = std::chrono::milliseconds(10);
 // The budget grows by this fraction of the time in which the process is not late.
 constexpr std::int64_t lateness_refill_divisor = 8;
 
+LateSpell spell_of_next_task(const Executor& executor) noexcept {
+  return {.task = executor.next().function, .line = executor.next().line};
+}
+
 }  // namespace
 
 Lateness::Lateness(ProcessInstance& of, std::uint64_t draws) noexcept
@@ -69,11 +73,7 @@ void Lateness::begin_for(Duration delay) noexcept {
   since_ = world.now;
   ready_tasks_ = executor.ready_tasks();
   has_fired_timer_ = false;
-  spell_ = {};
-  if (!executor.idle()) {
-    spell_.task = executor.next().function;
-    spell_.line = executor.next().line;
-  }
+  spell_ = executor.idle() ? LateSpell() : spell_of_next_task(executor);
   // It ends after all other events of its instant.
   world.schedule(*this, saturating_add(world.now, delay), UINT64_MAX - instance_.process.id);
 }
@@ -99,9 +99,12 @@ void Lateness::process_ends() noexcept {
 }
 
 void Lateness::fire() noexcept {
-  const bool has_met_others = has_fired_timer_ || instance_.executor.ready_tasks() > ready_tasks_;
+  const Executor& executor = instance_.executor;
+  // The delay at the end of a pause can begin before any task is ready.
+  if (spell_.task.empty() && executor.ready_tasks() > 1) spell_ = spell_of_next_task(executor);
+  const bool has_met_others = has_fired_timer_ || executor.ready_tasks() > ready_tasks_;
   end(has_met_others ? LateSpell::End::interleaved : LateSpell::End::only_delayed);
-  if (!instance_.executor.idle()) instance_.world.runnable.push_back(&instance_);
+  if (!executor.idle()) instance_.world.runnable.push_back(&instance_);
 }
 
 void Lateness::end(LateSpell::End how) noexcept {

@@ -103,6 +103,22 @@ Task<void> transfer_at_last_moment(Env& env, Books& books) {
   co_await wait_for_stop(env);
 }
 
+Task<void> audit_once(Env& env, Books& books) {
+  co_await env.clock.sleep_for(150ms);
+  books.was_seen_open = books.is_open;
+}
+
+Task<void> transfer_once(Env& env, Books& books) {
+  Scope scope(env.executor);
+  scope.spawn(audit_once(env, books));
+  co_await env.clock.sleep_for(100ms);
+  books.is_open = true;
+  for (int step = 0; step < 10; ++step) co_await yield();
+  books.is_open = false;
+  co_await scope.join();
+  co_await wait_for_stop(env);
+}
+
 Task<void> end_at_once(Env& /*env*/) {
   for (int step = 0; step < 1000; ++step) co_await yield();
 }
@@ -121,6 +137,27 @@ TEST_CASE("lateness: a timer fires in the middle of another task's work, and the
   toy.scenario.lateness = true;
   toy.scenario.order = ReadyOrder::fifo;
   CHECK(first_failing_seed(toy) == 0);
+}
+
+TEST_CASE("lateness: the log also shows it at the beginning and the end of a pause") {
+  Toy toy([](Simulation& sim) {
+    auto& books = sim.keep<Books>();
+    sim.add_node(sim.add_host("n1"), "n1",
+                 [&books](Env& env) { return transfer_once(env, books); });
+    sim.never("wrong", [&books] { return books.was_seen_open; });
+  });
+  toy.scenario.order = ReadyOrder::random;
+  for (const std::string at : {"50ms", "100100us"}) {
+    toy.scenario.listed = {{{{}, at + " pause n1 for 200ms"}}};
+    int failures = 0;
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+      if (toy.verdict(seed) == "passed") continue;
+      ++failures;
+      INFO("a pause at " << at << ", with the seed " << seed);
+      CHECK(has_line(toy.story(seed), "other events came before"));
+    }
+    CHECK(failures > 0);
+  }
 }
 
 TEST_CASE("lateness: a kill falls between two operations that complete at once") {
