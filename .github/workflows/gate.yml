@@ -18,7 +18,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the lint compares with the previous release
+          fetch-depth: 0 # the lint compares with an earlier commit
       - run: git config --global --add safe.directory "$PWD"
       - uses: mamba-org/setup-micromamba@v2
         with:
