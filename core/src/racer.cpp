@@ -102,8 +102,20 @@ const Racer* Racer::loser() const noexcept {
   return nullptr;
 }
 
+// Work that has begun beside this call keeps its grace period. The call then stays held.
 void Racer::cancel_if_lost() noexcept {
-  const Racer* const last = loser();
+  const Racer* const lost = loser();
+  if (lost == nullptr) return;
+  const auto has_begun = [](this const auto& self, const Racer& racer) -> bool {
+    const Racer* inner = racer.inner_ == nullptr ? nullptr : racer.inner_->racers_;
+    while (inner != nullptr && !self(*inner)) inner = inner->next_;
+    return racer.effects_ != 0 || inner != nullptr;
+  };
+  const Racer* last = nullptr;
+  for (const Racer* racer = this; racer != lost->race_.outer_ && !has_begun(*racer);
+       racer = racer->race_.outer_) {
+    if (racer->own_fiber_.cancel_requested()) last = racer;
+  }
   if (last == nullptr) return;
   for (const Racer* racer = this; racer != last->race_.outer_; racer = racer->race_.outer_) {
     if (!racer->fiber_->cancel_requested()) racer->fiber_->request_cancel();

@@ -329,8 +329,31 @@ TEST_CASE("race: a single call in `with_grace` beside a loop keeps its value too
       });
       CHECK(outer.size() == 0);
       CHECK(inner.size() == 1);
+      CHECK(world.elapsed() == delay);
     });
   }
+}
+
+TEST_CASE("race: work in `with_grace` is finished although a call beside it has lost") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> orders(1);
+    Mailbox<int> abort(1);
+    Mailbox<int> stop(1);
+    std::optional<int> first;
+    auto flush =
+        with_grace(world.clock, 1h, race(world.executor, send_two(orders), abort.receive()));
+    run_late(world, race(world.executor, std::move(flush), stop.receive()), [&] {
+      stop.try_send(1);
+      world.settle();
+      abort.try_send(1);
+      world.settle();
+      world.spawn(test::detail::keep_result(next_or_zero(orders), &first));
+    });
+    CHECK(first == 2);
+    CHECK(orders.size() == 1);
+    CHECK(abort.size() == 1);
+    CHECK(world.elapsed() == 0s);
+  });
 }
 
 TEST_CASE("race: a loop with a race of its own goes on while another racer cleans up") {
