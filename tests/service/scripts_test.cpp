@@ -20,6 +20,7 @@ void check_scripts(int count, const std::function<std::string(Draws)>& differenc
 #ifdef _LIBCPP_VERSION
   return piccolo::test::skip("the packages of rapidcheck need libstdc++");
 #endif
+  piccolo::test::seed_properties();
   rc::detail::TestParams settings = rc::detail::configuration().testParams;
   settings.maxSuccess = settings.maxSuccess * count / rc::detail::TestParams().maxSuccess;
   settings.disableShrinking = true;

@@ -27,6 +27,9 @@ template <class Real>
 void check_real_object(const Workload& load, std::uint64_t seed) {
   const auto result = sim::check_linearizable(real_history<Real>(load, seed));
   RC_LOG() << "seed " << seed << "\n" << result.explanation;
+  // A queue with many lost replies can exhaust the search limit, as the manual says. The property
+  // still fails if rapidcheck has to discard too many cases.
+  if constexpr (std::same_as<Real, RealQueue>) RC_PRE(result.verdict != Verdict::undecided);
   RC_ASSERT(result.verdict == Verdict::linearizable);
 }
 

@@ -88,7 +88,7 @@ Findings simulate(const Plan& plan, std::uint64_t number) {
 }
 
 TEST_CASE("differential: what the real loop does to an operation, some seed does too") {
-  setenv("RC_PARAMS", "seed=1 max_success=120", 0);  // NOLINT(concurrency-mt-unsafe): no thread yet
+  piccolo::test::seed_properties("seed=1 max_success=120");
   const TemporaryFolder directory;
   RealWorld real(
       {.log_level = LogLevel::off, .handle_signals = false, .directory = directory.path()});
