@@ -7,18 +7,6 @@
 #include "piccolo/core/operation.hpp"
 
 namespace piccolo::detail {
-namespace {
-
-// The racers of an inner race are concurrent, so the effects of one are no earlier steps of
-// another. They only set this bit of the outer racer's count, and become one of its steps when the
-// inner race returns.
-constexpr std::uint64_t inner_effects = std::uint64_t{1} << 63U;
-
-constexpr std::uint64_t steps_among(std::uint64_t effects) noexcept {
-  return effects & ~inner_effects;
-}
-
-}  // namespace
 
 Race::Race(Fiber& opener) noexcept : outer_(opener.racer_) {
   if (outer_ != nullptr) outer_->inner_ = this;
@@ -28,7 +16,7 @@ Race::~Race() {
   PICCOLO_ASSERT(racers_ == nullptr, "a race was destroyed before its racers");
   if (outer_ == nullptr) return;
   outer_->inner_ = nullptr;
-  if ((outer_->effects_ & inner_effects) != 0) outer_->effects_ = steps_among(outer_->effects_) + 1;
+  if (has_ended_racer_with_effect_) ++outer_->effects_;
 }
 
 // An operation that is tried again may complete and take the claim. The later ones are then held
@@ -53,7 +41,7 @@ Racer::Racer(Race& race, Fiber& fiber) noexcept : race_(race), own_fiber_(fiber)
 
 Racer::~Racer() {
   if (race_.claimant_ == this) race_.has_claimant_ended_ = true;
-  if (effects_ > 0 && race_.outer_ != nullptr) race_.outer_->effects_ |= inner_effects;
+  if (effects_ > 0) race_.has_ended_racer_with_effect_ = true;
   fiber_->racer_ = nullptr;
   Racer** place = &race_.racers_;
   while (*place != this) place = &(*place)->next_;
@@ -73,7 +61,7 @@ Racer::Deputy::~Deputy() {
 bool Racer::is_held() noexcept {
   std::uint64_t steps = 0;  // that have led from the start of `racer` to this call
   for (const Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) {
-    steps += steps_among(racer->effects_);
+    steps += racer->effects_;
     const Race& race = racer->race_;
     if (race.has_claimant_ended_ && (fiber_->cancel_requested() || loser() != nullptr)) return true;
     if (race.has_claimant_ended_ || race.claimant_ == nullptr || race.claimant_ == racer) continue;
@@ -96,23 +84,26 @@ bool Racer::is_held() noexcept {
 const Racer* Racer::loser() const noexcept {
   for (const Racer* racer = this; racer != nullptr; racer = racer->race_.outer_) {
     const Fiber& fiber = racer->own_fiber_;
-    if (fiber.was_interrupted() || steps_among(racer->effects_) > 0) break;
+    if (fiber.was_interrupted() || racer->effects_ > 0 || racer->has_begun_work_) break;
     if (racer->race_.has_claimant_ended_ && fiber.cancel_requested()) return racer;
   }
   return nullptr;
+}
+
+bool Racer::has_begun() const noexcept {
+  if (effects_ > 0 || has_begun_work_) return true;
+  if (inner_ == nullptr) return false;
+  const Racer* inner = inner_->racers_;
+  while (inner != nullptr && !inner->has_begun()) inner = inner->next_;
+  return inner != nullptr || inner_->has_ended_racer_with_effect_;
 }
 
 // Work that has begun beside this call keeps its grace period. The call then stays held.
 void Racer::cancel_if_lost() noexcept {
   const Racer* const lost = loser();
   if (lost == nullptr) return;
-  const auto has_begun = [](this const auto& self, const Racer& racer) -> bool {
-    const Racer* inner = racer.inner_ == nullptr ? nullptr : racer.inner_->racers_;
-    while (inner != nullptr && !self(*inner)) inner = inner->next_;
-    return racer.effects_ != 0 || inner != nullptr;
-  };
   const Racer* last = nullptr;
-  for (const Racer* racer = this; racer != lost->race_.outer_ && !has_begun(*racer);
+  for (const Racer* racer = this; racer != lost->race_.outer_ && !racer->has_begun();
        racer = racer->race_.outer_) {
     if (racer->own_fiber_.cancel_requested()) last = racer;
   }
@@ -148,7 +139,7 @@ void Racer::took_effect() noexcept {
 }
 
 void Racer::undo_effect() noexcept {
-  PICCOLO_ASSERT(steps_among(effects_) > 0, "a racer has no effect to undo");
+  PICCOLO_ASSERT(effects_ > 0, "a racer has no effect to undo");
   --effects_;
 }
 
@@ -158,10 +149,9 @@ bool Racer::end() noexcept {
   const Rank own = has_claim ? Rank::claimant : Rank::complete;
   // The race reports only the winner's cancellation to the task that awaits it.
   const Rank rank = fiber_->forget_canceled_operations() ? Rank::interrupted : own;
-  if (has_claim) {
-    race_.has_claimant_ended_ = true;
-    race_.retry_held();
-  }
+  if (has_claim) race_.has_claimant_ended_ = true;
+  // Even without the claim: a call that has lost may have stayed held only for this racer's sake.
+  race_.retry_held();
   if (rank <= race_.best_) return false;
   race_.best_ = rank;
   return true;

@@ -240,6 +240,7 @@ void RecordLog::start_writer() {
 void SyncOperation::start() {
   if (log_.error_) return finish(failure(log_.error_));
   if (changes_ <= log_.durable_changes_) return complete({});
+  fiber_->begins_work();
   log_.waiting_.push(*this);
 }
 

@@ -12,6 +12,7 @@ piccolo_test(storage_tests
     crash_states_test.cpp
     disk_fault_test.cpp
     file_system_test.cpp
+    lost_racer_test.cpp
     power_loss_test.cpp
     real_storage_test.cpp
     record_log_crash_test.cpp

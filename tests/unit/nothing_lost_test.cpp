@@ -105,6 +105,19 @@ Task<void> send_two(Mailbox<int>& box) {
   co_await box.send(3);
 }
 
+// Has an effect, waits for a second, and then needs the mutex.
+Task<void> send_and_lock(Clock& clock, Mailbox<int>& box, Mutex& mutex) {
+  co_await box.send(1);
+  co_await clock.sleep_for(1s);
+  const auto guard = co_await mutex.lock();
+  if (guard) box.try_send(2);
+}
+
+Task<void> send_and_sleep(Clock& clock, Mailbox<int>& box) {
+  co_await box.send(1);
+  co_await clock.sleep_for(1s);
+}
+
 Task<void> flush_when_canceled(Clock& clock, Mailbox<int>& box) {
   co_await clock.sleep_for(1h);
   co_await with_grace(clock, 1h, send_two(box));
@@ -353,6 +366,38 @@ TEST_CASE("race: work in `with_grace` is finished although a call beside it has 
     CHECK(orders.size() == 1);
     CHECK(abort.size() == 1);
     CHECK(world.elapsed() == 0s);
+  });
+}
+
+TEST_CASE("race: a `lock` that has lost does not keep the mutex from the work beside it") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> orders(2);
+    Mailbox<int> stop(1);
+    Mutex mutex;
+    auto guard = mutex.try_lock();
+    auto work = send_and_lock(world.clock, orders, mutex);
+    auto flush = with_grace(world.clock, 1h, race(world.executor, std::move(work), mutex.lock()));
+    run_late(world, race(world.executor, std::move(flush), stop.receive()), [&] {
+      stop.try_send(1);
+      world.settle();
+      guard.reset();
+    });
+    CHECK(orders.size() == 2);
+    CHECK(world.elapsed() == 1s);
+  });
+}
+
+TEST_CASE("race: a call that has lost ends with the work beside it") {
+  in_any_order([](ManualWorld& world) {
+    Mailbox<int> orders(1);
+    Mailbox<int> abort(1);
+    Mailbox<int> stop(1);
+    auto inner = race(world.executor, send_and_sleep(world.clock, orders),
+                      with_grace(world.clock, 1h, abort.receive()));
+    auto flush = with_grace(world.clock, 1h, std::move(inner));
+    run_late(world, race(world.executor, std::move(flush), stop.receive()),
+             [&] { stop.try_send(1); });
+    CHECK(world.elapsed() == 1s);
   });
 }
 

@@ -142,11 +142,12 @@ Task<Result<void>> InboxState::transfer(Env& env, Side side, const Move& move) {
 
 Task<Result<void>> InboxState::transfer(Workers& workers, Side side, const Move& move) {
   Result<void> waited = co_await yield();
-  const Waiting waiting(*this, side);
+  std::optional<Waiting> place;
+  const Waiting& waiting = place.emplace(*this, side);
   const Fiber* const fiber = co_await this_fiber();
   while (waited) {
     if (fiber->is_held()) {
-      waited = co_await Turn();
+      waited = co_await Turn(place);
       continue;
     }
     std::shared_ptr<Changes> woken;

@@ -8,6 +8,7 @@ Task<Result<void>> run_job(Env& env, std::shared_ptr<Job> job) {
   const Fiber* const fiber = co_await this_fiber();
   if (fiber->cancel_requested()) co_return co_await job->finished.wait();  // which fails
   job->queued_at = env.clock.now();
+  fiber->begins_work();
   env.workers->start(job);
   Result<void> finished = failure(std::errc::operation_canceled);
   // This also runs if the task is destroyed while it waits.

@@ -96,13 +96,13 @@ Task<Result<Semaphore::Permit>> Semaphore::wait_for(std::shared_ptr<State> state
     if (!waited) co_return failure(waited.error());
     waiter.phase = Waiter::Phase::taken;
   }
-  Permit permit(state, count);
+  std::optional<Permit> permit = Permit(state, count);
   if (fiber->is_held()) {
-    const Result<void> turn = co_await detail::Turn();
+    const Result<void> turn = co_await detail::Turn(permit);
     if (!turn) co_return failure(turn.error());
   }
   fiber->took_effect();
-  co_return permit;
+  co_return std::move(*permit);
 }
 
 std::optional<Semaphore::Permit> Semaphore::try_acquire(std::size_t count) noexcept {

@@ -169,6 +169,7 @@ Task<Result<std::string>> Peer::Impl::call(std::string_view name, std::string bo
   };
   if (has_ended() && !fiber->cancel_requested()) co_return counted(failure(queue_.never_sent()));
   detail::Call call(queue_, *fiber, name, std::move(body), timeout);
+  fiber->begins_work();
   if (!call.result) co_await call.finished.wait();
   if (call.result && !*call.result && call.result->error() == Error::unknown_request) {
     const bool has_moved = co_await leave_if_moved(*call.sent_to);

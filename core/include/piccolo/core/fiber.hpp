@@ -82,6 +82,10 @@ class Fiber : public HeapHook {
   // For calls that consume or send something without an operation of their own. While the fiber is
   // held, such a call must `co_await detail::Turn()` first: see detail/racer.hpp.
   bool is_held() const noexcept { return racer_ != nullptr && racer_->is_held(); }
+  void begins_work() const noexcept {
+    if (racer_ != nullptr) [[unlikely]]
+      racer_->begins_work();
+  }
   void took_effect() const noexcept {
     if (racer_ != nullptr) [[unlikely]]
       racer_->took_effect();

@@ -15,8 +15,10 @@
 
 #include <coroutine>
 #include <new>
+#include <optional>
 #include <utility>
 
+#include "piccolo/core/assert.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/executor.hpp"
 #include "piccolo/core/fiber.hpp"
@@ -192,25 +194,42 @@ class BasicOperation : public Operation {
 
 namespace detail {
 
-// `Result<void>`: waits until the fiber is no longer held, and claims its race.
+template <class Kept>
 class TurnOperation;
+
+// `Result<void>`: waits until the fiber is no longer held, and claims its race. `kept` is what the
+// call keeps from other tasks meanwhile, such as a permit. A call that has lost never gets its
+// turn, but may wait for long, so its `kept` is reset.
+template <class Kept = bool>
 struct Turn {
-  using operation_type = TurnOperation;
+  using operation_type = TurnOperation<Kept>;
+  Turn() noexcept = default;
+  explicit Turn(std::optional<Kept>& value) noexcept : kept(&value) {}
+
+  std::optional<Kept>* kept = nullptr;
 };
 
-class TurnOperation final : public BasicOperation<TurnOperation, void> {
+template <class Kept>
+class TurnOperation final : public BasicOperation<TurnOperation<Kept>, void> {
  public:
   static constexpr bool takes_effect = true;
-  explicit TurnOperation(Turn /*turn*/) noexcept {}
-  ~TurnOperation() { abandon(); }
+  explicit TurnOperation(Turn<Kept> turn) noexcept : kept_(turn.kept) {}
+  ~TurnOperation() { this->abandon(); }
 
   void start() noexcept {
-    if (is_held()) return;
-    const Fiber& fiber = *fiber_;
-    finish({});
+    const Fiber& fiber = *this->fiber_;
+    if (this->is_held()) {
+      if (kept_ != nullptr && fiber.racer()->has_lost()) kept_->reset();
+      return;
+    }
+    PICCOLO_ASSERT(kept_ == nullptr || kept_->has_value(), "a call that has lost got its turn");
+    this->finish({});
     fiber.undo_effect();  // the effect itself is still to come
   }
   void forget() noexcept {}
+
+ private:
+  std::optional<Kept>* const kept_;
 };
 
 }  // namespace detail

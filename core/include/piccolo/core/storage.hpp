@@ -291,6 +291,7 @@ class StorageOperation final : public BasicOperation<StorageOperation<T>, T>, pu
         return this->refuse(Errc::concurrent_write, static_cast<const StorageOperation&>(*first));
       }
     }
+    this->fiber_->begins_work();
     hand_over();
   }
   void forget() noexcept { take_back(); }

@@ -12,7 +12,8 @@
 // * It starts another operation, and so turns out to be a task of several steps. It gives up the
 //   claim, and the operations that were held are tried again, before its own.
 //
-// A racer that has had an effect before is a task of several steps, and is never held.
+// A racer that has had an effect before is a task of several steps, and need not wait for a
+// claimant.
 //
 // A race inside a racer shares that racer's claim, so nested races behave like a single one. The
 // outer racers then stay held until the inner race has returned.
@@ -20,7 +21,8 @@
 // Once the claimant has ended, the others are canceled, and can only go on inside `with_grace`.
 // That lets them finish what they have begun, or clean up. A racer that has neither taken effect
 // nor noticed its cancellation has *lost*: its first effect cancels the work in `with_grace`
-// instead.
+// instead. If other work has begun beside that call, in an inner race, the call stays held until
+// that work has ended.
 
 #include <cstdint>
 
@@ -54,6 +56,9 @@ class Race {
   Racer* racers_ = nullptr;
   Racer* claimant_ = nullptr;
   bool has_claimant_ended_ = false;  // then `claimant_` may have been destroyed
+  // The racers are concurrent, so the effects of one are no earlier steps of another. Together they
+  // become one step of the outer racer, when this race returns.
+  bool has_ended_racer_with_effect_ = false;
   Rank best_ = Rank::none;
 };
 
@@ -81,11 +86,15 @@ class Racer {
   // If the claimant waits for a write that has taken effect already, this also completes that
   // write.
   bool is_held() noexcept;
+  // Once this is true, it stays true until the racer's call has ended.
+  bool has_lost() const noexcept { return loser() != nullptr; }
   // Cancels the fibers that work for a racer that has lost, from this one outwards.
   void cancel_if_lost() noexcept;
   // Takes the claim, unless another racer has it.
   void claim() noexcept;
   void release() noexcept;
+  // A call is under way that cannot be withdrawn, such as a file call or a job.
+  void begins_work() noexcept { has_begun_work_ = true; }
   void took_effect() noexcept;
   // The last effect has failed, or has only moved data into a buffer for the next call.
   void undo_effect() noexcept;
@@ -95,6 +104,8 @@ class Racer {
  private:
   friend class Race;
   bool can_claim() const noexcept;
+  // Whether this racer or one inside of it has done something that a cancellation would cut short.
+  bool has_begun() const noexcept;
   // This racer or an outer one that has lost, or null.
   const Racer* loser() const noexcept;
 
@@ -103,7 +114,8 @@ class Racer {
   Fiber* fiber_;  // its own, or its deputy
   Racer* next_ = nullptr;
   Race* inner_ = nullptr;
-  std::uint64_t effects_ = 0;  // including those of its inner races
+  std::uint64_t effects_ = 0;  // an inner race that has had any counts as one
+  bool has_begun_work_ = false;
 };
 
 }  // namespace detail
