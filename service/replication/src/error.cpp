@@ -54,7 +54,8 @@ class ReplicationCategory final : public std::error_category {
         return "the leader has `clients_max` clients; raise that limit, or let tasks share a "
                "client";
       case Error::not_permitted:
-        return "only the leader's `administrators` may do this; use one of their certificates";
+        return "only the leader's `administrators` and the members may do this; use one of their "
+               "certificates, or list the name of yours in --administrators on all members";
       case Error::no_change:
         return "the state could not answer the watch before its timeout";
       case Error::other_group:

@@ -222,6 +222,11 @@ std::vector<std::string> Session::peer_names() const {
   return certificate != nullptr ? names_of(*certificate) : std::vector<std::string>();
 }
 
+bool Session::peer_is_member() const {
+  const X509* const certificate = ssl_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr;
+  return certificate != nullptr && is_member(*certificate);
+}
+
 std::string Session::protocol() const {
   const unsigned char* name = nullptr;
   unsigned size = 0;

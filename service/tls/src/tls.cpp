@@ -163,6 +163,11 @@ std::string Tls::protocol(const Stream& stream) {
   return channel != nullptr ? channel->session().protocol() : std::string();
 }
 
+bool detail::peer_is_member(const Stream& stream) {
+  const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());
+  return channel != nullptr && channel->session().peer_is_member();
+}
+
 std::string peer_name(const Stream& stream) {
   std::vector<std::string> names = Tls::peer_names(stream);
   return names.empty() ? std::string() : std::move(names.front());

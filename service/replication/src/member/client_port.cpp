@@ -92,15 +92,17 @@ std::optional<Answer> ClientPort::refusal_for_crowd(const rpc::Caller& caller,
 
 std::optional<Answer> ClientPort::refusal_to_administer(const rpc::Caller& caller,
                                                         const Sender& sender) {
+  // Without TLS, there is no way to tell the clients apart.
+  if (!options_.read_identity || !replica_.driver().is_leader()) return std::nullopt;
+  if (tls::detail::peer_is_member(*caller.stream)) return std::nullopt;
   const std::vector<std::string>& allowed = options_.administrators;
-  if (allowed.empty() || !replica_.driver().is_leader()) return std::nullopt;
   const std::vector<std::string> names = tls::Tls::peer_names(*caller.stream);
   if (std::ranges::find_first_of(names, allowed) != names.end()) return std::nullopt;
   const std::string name = printable(names.empty() ? "" : names.front());
   env_.log.log(
       forbidden_.count(env_.clock.now()),
       "Refusing an administrative request from [{}]: its certificate is for `{}`, which is "
-      "none of the `administrators`",
+      "neither a member nor one of the `administrators`",
       caller.address, name);
   return Answer(Answer::Kind::refused,
                 sender.protocol > 1 ? Error::not_permitted : Error::handler_failed);

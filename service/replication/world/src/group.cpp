@@ -93,8 +93,10 @@ Group::Group(sim::Simulation& sim, sim::ConsensusChecks& checks, Referee& refere
   for (std::size_t node = 0; node < nodes; ++node) {
     options.address = addresses[node];
     if (are_orders_different) shuffle(options.members, orders);
-    if (sim.parameters().count("tls") > 0)
+    if (sim.parameters().count("tls") > 0) {
       options.read_identity = [own = tls::simulated(sim, options.address.host)] { return own; };
+      options.administrators = {"client"};  // all clients of the world have this name
+    }
     members_.push_back({options});
     add_member(options.address.to_string());
     if (has_old || has_old_format_) plan_upgrade(node, upgrades);

@@ -140,6 +140,9 @@ std::string peer_name(const Stream& stream);
 
 namespace detail {
 
+// Whether the peer has shown a certificate that `Clients::members` would admit.
+bool peer_is_member(const Stream& stream);
+
 // While one exists, this thread's default OpenSSL has random numbers from `draws`.
 class SimulatedRun {
  public:

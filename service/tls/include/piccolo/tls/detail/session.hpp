@@ -61,6 +61,7 @@ class Session {
   // See `Tls::peer_names` and `Tls::protocol`.
   std::vector<std::string> peer_names() const;
   std::string protocol() const;
+  bool peer_is_member() const;
   // OpenSSL's reason for `Error::failed` or `Error::unsuitable`, once. Otherwise null.
   const char* take_reason() noexcept { return std::exchange(reason_, nullptr); }
 
