@@ -81,6 +81,8 @@ const char* own_name(Errc code) noexcept {
       return "line_too_long";
     case Errc::message_too_long:
       return "message_too_long";
+    case Errc::tls_required:
+      return "tls_required";
   }
   return "unknown";
 }

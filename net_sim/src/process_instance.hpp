@@ -91,6 +91,8 @@ class SimNetwork final : public Network {
   Result<DatagramSocket> bind_datagram(const Endpoint& local,
                                        const DatagramOptions& options) override;
   Result<std::vector<Address>> local_addresses() override;
+  // Only the hosts of the same world can reach a simulated address.
+  bool is_exposed(const Address& /*local*/) const noexcept override { return false; }
   void start_connect(ConnectOperation& operation) override;
   void forget_connect(ConnectOperation& operation) noexcept override;
   void start_resolve(ResolveOperation& operation) override;

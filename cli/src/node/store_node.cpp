@@ -61,6 +61,17 @@ Task<void> run_whole_store(Env& env, NodeConfig config, Outcome* outcome) {
 // What to do about a store that did not start.
 std::string explain(const std::error_code& why, const NodeConfig& config) {
   const StoreConfig& store = config.store;
+  if (why == Errc::tls_required) {
+    return fmt::format(
+        "other machines can reach the port for members, {}, and the password does not protect it; "
+        "create certificates with `piccolo certs`, and add the [tls] section that it prints. To "
+        "run "
+        "without TLS, as you must while you upgrade a store that has none, add a [tls] section "
+        "with `members = \"off\"` and `clients = \"off\"` to the configuration file. A later move "
+        "to "
+        "TLS needs no full stop: it goes through \"optional\", one member at a time",
+        HostPort(config.discovery.bind_host, config.discovery.bind_port));
+  }
   const std::uint16_t lowest_port =
       std::min({config.discovery.bind_port, store.client_port, store.http_port.value_or(UINT16_MAX),
                 store.sentinel_port.value_or(UINT16_MAX)});

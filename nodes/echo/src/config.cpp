@@ -244,8 +244,9 @@ void check_password(const TomlValue& root, const NodeConfig& config, Problems& p
   const bool is_local = address ? address->is_loopback() : store.client_host == "localhost";
   if (is_local || !store.password.empty() || store.tls.client_certificates) return;
   const TomlValue* const given = root.find("store")->find("client_host");
-  problems.report(given->at, fmt::format("other machines can connect to `client_host`, `{}`; add a "
-                                         "`password` to `[store]`, or use `127.0.0.1`",
+  problems.report(given->at, fmt::format("other machines can connect to `client_host`, `{}`; set "
+                                         "`password` in `[store]` to a long random text, or use "
+                                         "`127.0.0.1`",
                                          store.client_host));
 }
 
@@ -275,9 +276,11 @@ void check_tls(const TomlValue& root, const TlsConfig& tls, Problems& problems) 
   if (!tls.is_used() || problems.first("")) return;
   const auto require = [&](std::string_view name, const std::string& path) {
     if (!path.empty()) return;
-    problems.report(section->at, fmt::format("`[tls]` needs a file as `{}`; `piccolo certs` "
-                                             "creates the files and prints these lines",
-                                             name));
+    problems.report(section->at,
+                    fmt::format("`[tls]` needs a file as `{}`; `piccolo certs` creates the files "
+                                "and prints these lines. To run without TLS, set both `members` "
+                                "and `clients` to \"off\"",
+                                name));
   };
   if (tls.members != TlsUse::off || tls.client_certificates) require("ca", tls.authority);
   require("certificate", tls.certificate);
@@ -302,7 +305,8 @@ NodeConfig parse_config(std::string_view text, std::string_view source_name) {
   }
   rename_old_keys(*root, old_keys, problems);
   TlsConfig& tls = config.store.tls;
-  if (root->find("tls") != nullptr) tls.members = tls.clients = TlsUse::required;
+  tls.is_explicit = root->find("tls") != nullptr;
+  if (tls.is_explicit) tls.members = tls.clients = TlsUse::required;
   for (const TomlValue& entry : root->items) {
     if (std::ranges::find(sections, entry.key) == sections.end()) {
       report_unknown_section(entry, problems);

@@ -29,6 +29,7 @@ enum class Errc {
   foreign_data = 15,       // the folder has the data of another server or cluster
   line_too_long = 16,      // the peer sent a line above the limit of `Stream::read_line`
   message_too_long = 17,   // the same for `Stream::read_message`
+  tls_required = 18,       // a member refuses to open a port without TLS to other machines
 };
 
 const std::error_category& piccolo_category() noexcept;

@@ -95,6 +95,12 @@ class Network {
   // All addresses of this machine, including loopback. They may change while the machine runs.
   virtual Result<std::vector<Address>> local_addresses() = 0;
 
+  // Whether machines outside of this environment could connect to a socket that listens on `local`.
+  // It is only for refusing an unsafe configuration. A node that starts must not depend on it.
+  virtual bool is_exposed(const Address& local) const noexcept {
+    return !local.canonical().is_loopback();
+  }
+
   // For operations. The `forget_` functions are only called while the operation is pending.
   virtual void start_connect(ConnectOperation& operation) = 0;
   virtual void forget_connect(ConnectOperation& operation) noexcept = 0;

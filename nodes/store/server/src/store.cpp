@@ -24,25 +24,30 @@ struct Listeners {
 };
 
 Task<Result<Listeners>> listen_at_all(Env& env, const NodeConfig& config) {
+  using consensus::Reach;
   const StoreConfig& store = config.store;
   Listeners all;
+  // The password protects only the port for clients.
+  const Reach reach = store.tls.members != TlsUse::off || store.tls.is_explicit
+                          ? Reach::anyone
+                          : Reach::this_machine;
   const HostPort for_members(config.discovery.bind_host, config.discovery.bind_port);
-  Result<Listener> next = co_await consensus::listen_at(env, for_members, "members");
+  Result<Listener> next = co_await consensus::listen_at(env, for_members, "members", reach);
   if (!next) co_return failure(next.error());
   all.members = std::move(*next);
   const HostPort for_clients(store.client_host, store.client_port);
-  next = co_await consensus::listen_at(env, for_clients, "clients");
+  next = co_await consensus::listen_at(env, for_clients, "clients", Reach::anyone);
   if (!next) co_return failure(next.error());
   all.clients = std::move(*next);
   if (store.http_port) {
     const HostPort for_http(store.http_host, *store.http_port);
-    next = co_await consensus::listen_at(env, for_http, "HTTP");
+    next = co_await consensus::listen_at(env, for_http, "HTTP", Reach::anyone);
     if (!next) co_return failure(next.error());
     all.http = std::move(*next);
   }
   if (store.sentinel_port) {
     const HostPort for_discovery(store.client_host, *store.sentinel_port);
-    next = co_await consensus::listen_at(env, for_discovery, "Sentinel clients");
+    next = co_await consensus::listen_at(env, for_discovery, "Sentinel clients", Reach::anyone);
     if (!next) co_return failure(next.error());
     all.sentinel = std::move(*next);
   }
@@ -71,13 +76,12 @@ ClientOptions for_sentinel_port(ClientOptions options) {
 
 Result<void> start_tls(Env& env, Tls& tls, const Endpoint& members) {
   const TlsConfig& config = tls.config();
-  if (config.members != TlsUse::required && !members.address.canonical().is_loopback()) {
+  // `optional` is only meant for the move to TLS, whose last step is easy to forget.
+  if (config.members == TlsUse::optional && !members.address.canonical().is_loopback()) {
     env.log.warn(
-        "Members connect without TLS: whoever can reach {} can read and change all data; {}",
-        members,
-        config.members == TlsUse::off
-            ? "create certificates with `piccolo certs`, and add [tls] to the configuration"
-            : "set `members = \"required\"` when all members have certificates");
+        "Members can connect without TLS: whoever can reach {} can read and change all data; set "
+        "`members = \"required\"` when all members have certificates",
+        members);
   }
   if (!config.is_used()) return {};
   const auto loaded = tls.load();

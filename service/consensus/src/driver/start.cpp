@@ -6,11 +6,18 @@
 
 namespace piccolo::consensus {
 
-Task<Result<Listener>> listen_at(Env& env, HostPort local, std::string_view who) {
+Task<Result<Listener>> listen_at(Env& env, HostPort local, std::string_view who, Reach reach) {
   const auto found = co_await env.network.resolve(local.host, local.port);
   if (!found) {
     env.log.error("Cannot resolve [{}]: {}", local.host, in_words(found.error()));
     co_return failure(found.error());
+  }
+  if (reach == Reach::this_machine && env.network.is_exposed(found->front().address)) {
+    env.log.error(
+        "Refusing to listen for {} on {}: without TLS, any machine that can reach this port could "
+        "read and change all data",
+        who, found->front());
+    co_return failure(Errc::tls_required);
   }
   Result<Listener> listener = env.network.listen(found->front());
   if (listener) {

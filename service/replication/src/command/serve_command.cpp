@@ -30,6 +30,7 @@ MemberOptions member_options(const Arguments& arguments) {
     options.metrics = *metrics;
   }
   options.read_identity = identity_reader(arguments);
+  options.no_tls = arguments.has("no-tls");
   options.leader_timeout = arguments.duration("leader-timeout");
   options.heartbeat = options.leader_timeout / 10;
   options.log_bytes = arguments.size("log-bytes");
@@ -99,6 +100,10 @@ int serve_command(const Arguments& arguments, const MachineType& type) {
   world.start(0, [&](Env&) { return serve_member(&member, &outcome); });
   world.run();
   if (outcome) return 0;
+  if (outcome.error() == Errc::tls_required) {
+    throw UsageError("other machines can reach this member's ports, which have no TLS. " +
+                     tls_advice("pass --cert and --key", "add --no-tls"));
+  }
   throw std::runtime_error("the member has stopped: " + error_name(outcome.error()));
 }
 

@@ -60,6 +60,16 @@ void check_options(const MemberOptions& options) {
   require(options.watches_max <= 1'000'000, "`watches_max` must be at most a million");
   require(options.administrators.empty() || options.read_identity != nullptr,
           "`administrators` names certificates, so it needs TLS");
+  require(!options.no_tls || options.read_identity == nullptr,
+          "this member has both a certificate and `no_tls`; remove one of them");
+}
+
+std::string tls_advice(std::string_view turn_on, std::string_view turn_off) {
+  return fmt::format(
+      "To use TLS, create certificates with `piccolo certs`, and {}. To run without TLS, as you "
+      "must while you upgrade a group that has none, {}. A later move to TLS needs a full stop of "
+      "all members",
+      turn_on, turn_off);
 }
 
 class AnyMember::Impl {
@@ -121,6 +131,8 @@ Task<Result<void>> AnyMember::Impl::run() {
     env_.log.error(
         "The files are damaged, and `members` lists no other member that has the state. Restore a "
         "backup into a new directory, or restore from this directory, up to the damage");
+  if (!outcome && outcome.error() == Errc::tls_required)
+    env_.log.error("{}", tls_advice("set `MemberOptions::read_identity`", "set `no_tls = true`"));
   if (!outcome && is_canceled(outcome.error())) outcome = {};
   co_return outcome;
 }
@@ -172,19 +184,14 @@ Task<void> AnyMember::Impl::reload_identity(ReloadSignal reloads) {
 Task<Result<void>> AnyMember::Impl::run_with_files() {
   const std::string& host =
       options_.listen_host.empty() ? options_.address.host : options_.listen_host;
+  const consensus::Reach reach =
+      members_tls_ || options_.no_tls ? consensus::Reach::anyone : consensus::Reach::this_machine;
   const HostPort for_members(host, options_.address.port);
-  Result<Listener> members = co_await consensus::listen_at(env_, for_members, "members");
+  Result<Listener> members = co_await consensus::listen_at(env_, for_members, "members", reach);
   if (!members) co_return failure(members.error());
   const HostPort for_clients(host, options_.client_port);
-  Result<Listener> clients = co_await consensus::listen_at(env_, for_clients, "clients");
+  Result<Listener> clients = co_await consensus::listen_at(env_, for_clients, "clients", reach);
   if (!clients) co_return failure(clients.error());
-  const Endpoint local = members->local_endpoint();
-  if (!members_tls_ && !local.address.canonical().is_loopback()) {
-    env_.log.warn(
-        "This member has no TLS, so whoever can reach {} can read and change everything. Create "
-        "certificates with `piccolo certs`",
-        local.address);
-  }
 
   Replica replica(env_, type_, options_, calls_, observer_);
   const Result<void> opened = co_await replica.driver().open(link_security());

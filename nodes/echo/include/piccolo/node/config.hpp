@@ -42,6 +42,9 @@ struct TlsConfig {
   // In a file that has the section, both default to `required`.
   TlsUse members = TlsUse::off;
   TlsUse clients = TlsUse::off;
+  // True if the file has the section, so that `off` is the operator's decision. Otherwise a member
+  // refuses a port for members that other machines can reach.
+  bool is_explicit = false;
   bool client_certificates = false;  // whether clients need one
   // Not a key: the program that runs the node sets it. It reads the files.
   std::shared_ptr<store::TlsPlatform> platform;

@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -47,8 +48,10 @@ struct MemberOptions {
   std::optional<Endpoint> metrics = std::nullopt;
   // Turns on TLS for both ports. It is called at the start, and on a worker after each SIGHUP.
   // Members need a member's certificate, and clients any certificate of the same authority.
-  // Without TLS, whoever can reach one of the ports can read and change everything.
   std::function<tls::Identity()> read_identity = nullptr;
+  // Without TLS, whoever can reach one of the ports can read and change everything. So a member
+  // without `read_identity` refuses ports that other machines can reach, unless this is true.
+  bool no_tls = false;
 
   Duration heartbeat = std::chrono::milliseconds(50);
   // If the leader is silent for this long, the others elect a new one.
@@ -70,8 +73,8 @@ struct MemberOptions {
   // The leader refuses the commands and queries of further clients, but still serves operators.
   // Each client has a connection to every member.
   std::size_t clients_max = 50'000;
-  // The names in the certificates that may change the members or the leader, or take a backup. If
-  // it is empty, all clients may.
+  // The names in the client certificates that may change the members or the leader, or take a
+  // backup. A member's certificate always may. Without TLS, every client may.
   std::vector<std::string> administrators = {};
   // Keeps an existing group at its present version and format, so that this member and the others
   // can still go back to their old program.
@@ -84,6 +87,8 @@ namespace detail {
 
 // Throws std::invalid_argument for an option that cannot work.
 void check_options(const MemberOptions& options);
+// What to do after `Errc::tls_required`. The arguments name the two settings in the user's terms.
+std::string tls_advice(std::string_view turn_on, std::string_view turn_off);
 
 class UserCalls;
 
@@ -133,6 +138,7 @@ class Member {
   // * `Errc::damaged_data`: only if `members` has no other member. Otherwise it moves its files
   //   aside, and gets the state from the others.
   // * `Error::machine_failed`: `apply` or another function has thrown an exception.
+  // * `Errc::tls_required`: see `MemberOptions::no_tls`.
   // * `invalid_argument` for bad TLS files, and the errors of `Network::listen` and `Storage`.
   //
   // None of these changes what is stored, and `run` may be called again.

@@ -193,8 +193,14 @@ class Driver final : public Steps, private LinkHandler {
 // Therefore this is checked before the entry is stored.
 std::string unknown_in_entry(const raft::Entry& entry);
 
-// Listens on exactly this port, because others know it. `who` is for the log: "members".
-Task<Result<Listener>> listen_at(Env& env, HostPort local, std::string_view who);
+// Who may be able to reach a port. Without TLS, the members' protocol and that of a replicated
+// service's clients let everyone read and change all data. So those ports are only for `anyone` if
+// they have TLS, or if the operator has decided against it.
+enum class Reach : std::uint8_t { this_machine, anyone };
+
+// Listens on exactly this port, because others know it. `who` is for the log: "members". Fails with
+// `Errc::tls_required`, before it opens the port, if the address goes beyond `reach`.
+Task<Result<Listener>> listen_at(Env& env, HostPort local, std::string_view who, Reach reach);
 
 // Calls `run`, which runs a member. If its files are damaged and `can_repair` says that there are
 // other members, this moves the files aside and calls `run` again. The member then gets the data

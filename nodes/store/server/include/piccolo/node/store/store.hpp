@@ -21,7 +21,7 @@ namespace piccolo::store {
 // until it fails: `address_in_use` and other errors of `Network::listen`;
 // `damaged_data`, `unknown_version`, `folder_in_use` and other errors of `Storage`. The log has a
 // line that says what is wrong. An entry that the node does not understand is `unknown_version`.
-// Bad TLS files are `invalid_argument`.
+// Bad TLS files are `invalid_argument`. For `tls_required`, see `TlsConfig::is_explicit`.
 // With other members in `hosts`, it does not fail with `damaged_data`: it starts again as a new
 // server, which gets the data from them, and calls `ready` and `StoreObserver::opened` again.
 // After a failed `sync`, the node ends with `io_error`, and can be started again. `ready` (may be
