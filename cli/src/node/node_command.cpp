@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <csignal>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -47,7 +48,17 @@ Bound serve_on_other_loops(RealWorld& world, const NodeConfig& config) {
   };
 }
 
+// SIGHUP waits until the settings say whether it stops this node. The other signals can still
+// interrupt the reading of the configuration.
+void hold_hangups() noexcept {
+  sigset_t hangup;
+  static_cast<void>(::sigemptyset(&hangup));
+  static_cast<void>(::sigaddset(&hangup, SIGHUP));
+  static_cast<void>(::pthread_sigmask(SIG_BLOCK, &hangup, nullptr));
+}
+
 int run_node_command(const NodeOptions& options) {
+  hold_hangups();
   NodeSettings settings;
   try {
     settings = load_settings(options);
@@ -56,7 +67,11 @@ int run_node_command(const NodeOptions& options) {
   }
   hold_signals();
   const std::string fewer_connections = fit_open_files(settings);
-  if (!settings.config.store.folder.empty()) return run_store_node(settings, fewer_connections);
+  if (!settings.config.store.folder.empty()) {
+    // The member takes the signal over once it runs. This covers its start and its end.
+    static_cast<void>(std::signal(SIGHUP, SIG_IGN));
+    return run_store_node(settings, fewer_connections);
+  }
   const NodeConfig& config = settings.config;
   RealOptions real;
   real.threads = settings.threads;
@@ -84,7 +99,7 @@ void add_node_command(args::Command& app, int& exit_code) {
   args::Command* const command =
       app.add_subcommand("node",
                          "Run an echo node or a store member on real sockets, as configured in "
-                         "config.toml, until SIGINT, SIGTERM or SIGHUP");
+                         "config.toml, until SIGINT or SIGTERM");
   const auto options = std::make_shared<NodeOptions>();
   const auto add = [&](const char* names, auto& value, const char* what, const char* type) {
     return command->add_option(names, value, what)->type_name(type);

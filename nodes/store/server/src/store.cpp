@@ -8,6 +8,7 @@
 
 #include "monitoring/http_port.hpp"
 #include "piccolo/core/error.hpp"
+#include "piccolo/core/reload_signal.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/node/store/client_port.hpp"
 #include "piccolo/node/store/tls.hpp"
@@ -90,9 +91,21 @@ Result<void> start_tls(Env& env, Tls& tls, const Endpoint& members) {
   return failure(std::errc::invalid_argument);
 }
 
+// Tools send SIGHUP after they have renewed certificates, which a member reloads by itself.
+Task<void> answer_hangups(Env& env, ReloadSignal hangups) {
+  for (;;) {
+    const Result<void> signaled = co_await hangups.wait();
+    if (!signaled) co_return;
+    env.log.info(
+        "A store member reloads only its TLS files, whenever they change. To apply a new "
+        "configuration, restart it");
+  }
+}
+
 Task<Result<void>> run_with_files(Env& env, NodeConfig config,
                                   std::function<void(const Endpoint&)> ready,
                                   StoreObserver* observer, ProtocolVersions versions) {
+  const ReloadSignal hangups(env);  // before the first wait, so that SIGHUP never stops the member
   DiscoveryConfig& discovery = config.discovery;
   const HostPort here(discovery.bind_host, discovery.bind_port);
   if (discovery.hosts.empty()) discovery.hosts.push_back(here);
@@ -136,6 +149,7 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   }
   tasks.spawn(replica.driver().run(std::move(ports->members)));
   if (config.store.tls.is_used()) tasks.spawn(tls.watch_files());
+  tasks.spawn(answer_hangups(env, hangups));
   const Result<void> outcome = co_await replica.driver().wait_for_end(&tasks);
   clients.cancel();  // first, so that the replica still learns the fate of their forwarded writes
   co_await clients.join();
