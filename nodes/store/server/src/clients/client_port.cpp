@@ -25,7 +25,7 @@ Task<void> serve_clients(Env& env, Listener listener, Database& database, Client
   Scope tasks(env.executor);
   tasks.spawn(port.sessions.subscriptions.watch(env.clock));
   tasks.spawn(announce_leaders(port.sessions, env.clock));
-  if (!port.options.sentinel_name.empty()) tasks.spawn(port.stale.watch_backlog());
+  tasks.spawn(port.stale.watch_backlog());
   std::function<Task<void>(Stream)> serve = [&port](Stream stream) {
     return serve_client(port, std::move(stream));
   };

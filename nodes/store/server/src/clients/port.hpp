@@ -41,8 +41,7 @@ struct Port {
   BufferTotal buffers;
   Turns turns{database, env.clock};
   Logins logins;
-  StaleConnections stale{env.clock, database,
-                         !options.is_sentinel && !options.sentinel_name.empty()};
+  StaleConnections stale{env.clock, database, !options.is_sentinel};
   // A connection pushes out only others of its own table.
   ConnectionTable strangers;
   ConnectionTable logged_in;

@@ -31,7 +31,6 @@ struct StoreService {
   Condition is_hopeless;        // the nodes that have recovered are too few to serve anybody
   TlsConfig tls{};              // of the clients
   Duration login_timeout{0};
-  bool is_sentinel = false;  // the nodes have a `sentinel_name`
 };
 
 struct StoreClients {

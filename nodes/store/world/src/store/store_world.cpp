@@ -153,7 +153,6 @@ StoreService add_nodes(Simulation& sim, const StorePlan& plan, StoreMachines& ma
   const bool needs_all = plan.is_inspected || (plan.has_administrator && !plan.sees_steps);
   sim.core_of(needs_all ? count : count / 2 + 1);
   service.password = config.store.password;
-  service.is_sentinel = !config.store.sentinel_name.empty();
   service.request_timeout = config.store.request_timeout;
   service.login_timeout = config.store.login_timeout;
   service.served_within =

@@ -66,6 +66,7 @@ Task<void> StoreInspection::discover_over_failover() {
   require(event.value_or("").ends_with(
               fmt::format("mymaster {} {}\r\n", address_of(old), address_of(leader()))),
           "a subscriber does not get `+switch-master` with the new leader");
+  co_await pause(heartbeat / 2);  // until the member has closed its stale connections
   co_await expect_master(watcher, true);
 }
 

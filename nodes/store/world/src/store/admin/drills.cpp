@@ -87,6 +87,8 @@ Task<void> StoreInspection::kill_leader() {
   const std::size_t old = leader();
   store_.machines.kill(old);
   co_await expect_other_leader(old, change_time, "no new leader is elected");
+  session_.close();
+  co_await pause(heartbeat / 2);  // until the members have closed their stale connections
   co_await expect_service(leader());
 }
 
@@ -111,15 +113,21 @@ Task<void> StoreInspection::lose_majority() {
   for (std::size_t node = 0; node < nodes_; ++node) {
     if (node != last) store_.machines.kill(node);
   }
-  const bool is_connected = co_await session_.connect(last, request_timeout);
-  require(is_connected, "without a majority, a node accepts no client");
-  Pipeline pipeline = session_.pipeline();
-  pipeline.add_set(8);
-  pipeline.add_read({"GET", workload_.keys[0]});
-  // Each of the two can wait for a leader, and then for its entry.
+  // Each of the two commands can wait for a leader, and then for its entry.
   const Duration timeout = 2 * (2 * request_timeout + leader_timeout);
-  const PipelineOutcome outcome = co_await session_.exchange(&pipeline, timeout);
-  require(outcome.is_complete, "without a majority, commands wait for longer than their timeout");
+  // The node closes the first connection when it notices the loss.
+  for (const bool may_be_closed : {true, false}) {
+    const bool is_connected = co_await session_.connect(last, request_timeout);
+    require(is_connected, "without a majority, a node accepts no client");
+    Pipeline pipeline = session_.pipeline();
+    pipeline.add_set(8);
+    pipeline.add_read({"GET", workload_.keys[0]});
+    const TimePoint end = env_.clock.now() + timeout;
+    const PipelineOutcome outcome = co_await session_.exchange(&pipeline, timeout);
+    require(outcome.is_complete || (may_be_closed && env_.clock.now() < end),
+            "without a majority, commands wait for longer than their timeout");
+    co_await pause(heartbeat);
+  }
 }
 
 // Kills the nodes after the leader.

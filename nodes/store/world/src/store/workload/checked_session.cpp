@@ -47,8 +47,7 @@ Task<PipelineOutcome> CheckedSession::exchange(const Pipeline* pipeline, Duratio
     if (workload_.data.first_header(store::newest_data_version) != 0 && connection_.is_open())
       each.write->origin = workload_.late_writes.origin_at(connection_.local_endpoint());
     // Before a reply, the node may not even know of the connection.
-    if (has_had_reply_ && clients_.service.is_sentinel)
-      each.write->only_in = workload_.replicas.led_by(node_);
+    if (has_had_reply_) each.write->only_in = workload_.replicas.led_by(node_);
   }
   Task<Result<void>> work = converse(pipeline);
   const Result<void> done = co_await with_timeout(env_.clock, timeout, std::move(work));
