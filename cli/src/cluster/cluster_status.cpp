@@ -227,18 +227,14 @@ bool is_new(const std::vector<StatusRow>& rows) noexcept {
   return std::ranges::any_of(rows, answers) && std::ranges::none_of(rows, has_data);
 }
 
-std::string hosts_warning_for(const StatusRow& member, const NodeInfo& leader) {
-  if (!member.info) return {};
-  const auto voters = std::ranges::count(leader.members, "voter", &MemberInfo::part);
-  return consensus::second_group_warning(member.info->founding_hosts,
-                                         static_cast<std::uint64_t>(voters), consensus::Terms());
-}
-
 std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& rows) {
   std::string warning = state_warning_for(member, rows);
   if (!warning.empty() || !member.info) return warning;
   const StatusRow* const leader = leader_of(rows);
-  return hosts_warning_for(member, leader != nullptr ? *leader->info : *member.info);
+  const NodeInfo& store = leader != nullptr ? *leader->info : *member.info;
+  const auto voters = std::ranges::count(store.members, "voter", &MemberInfo::part);
+  return consensus::second_group_warning(member.info->founding_hosts,
+                                         static_cast<std::uint64_t>(voters), consensus::Terms());
 }
 
 std::optional<std::uint64_t> lag_of(const StatusRow& member, const StatusRow* leader) noexcept {

@@ -49,10 +49,6 @@ bool is_new(const std::vector<StatusRow>& rows) noexcept;
 // What is wrong with a member that answers, and what to do. Usually empty.
 std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& rows);
 
-// The part of `warning_for` that is about the member's `hosts`. If that lists less than a majority,
-// the store can outlive the disks of all listed hosts, which would then create a second one.
-std::string hosts_warning_for(const StatusRow& member, const NodeInfo& leader);
-
 // How many entries of the log the member lacks, compared with the leader. Nothing if unknown.
 std::optional<std::uint64_t> lag_of(const StatusRow& member, const StatusRow* leader) noexcept;
 

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
@@ -51,14 +53,10 @@ bool is_loading(const std::vector<StatusRow>& rows, const std::string& member,
   return row != rows.end() && row->info && row->info->applied_index < leader.configuration_index;
 }
 
-std::vector<std::string> hosts_warnings(const std::vector<StatusRow>& rows,
-                                        const NodeInfo& leader) {
-  std::vector<std::string> warnings;
-  for (const StatusRow& row : rows) {
-    const std::string warning = hosts_warning_for(row, leader);
-    if (!warning.empty()) warnings.push_back(printable(row.address) + " " + warning);
-  }
-  return warnings;
+// The leader has met the new node, and so knows its `hosts`, but has not added it so far.
+bool is_waiting(const NodeInfo& leader, const std::string& member) {
+  const MemberInfo* const known = leader.find(member);
+  return known != nullptr && known->state == "connected" && known->part == "none";
 }
 
 // Another member that can lead.
@@ -98,10 +96,11 @@ Task<void> MemberChange::run(Env& env) {
         is_complete_ = false;
       if (is_complete_) {
         result_ = progress(leader);
-        if (action_ == MemberAction::add) warnings_ = hosts_warnings(rows, *leader->info);
         co_return;
       }
-      if (asked_in_ != leader->info->term) co_await ask_leader(env, leader);
+      const bool may_be_refused =
+          action_ == MemberAction::add && is_waiting(*leader->info, member_);
+      if (asked_in_ != leader->info->term || may_be_refused) co_await ask_leader(env, leader);
     } else if (!has_answer && (env.clock.now() >= first_answer_by ||
                                std::ranges::none_of(rows, &StatusRow::may_answer_later))) {
       throw sim::UsageError(fmt::format(
@@ -178,6 +177,10 @@ Task<void> MemberChange::ask_leader(Env& env, const StatusRow* leader) {
         fmt::format("without {}, the store would have no majority; first start or remove the "
                     "members that are down",
                     member_));
+  }
+  if (constexpr std::string_view code = "SECONDSTORE "; problem.starts_with(code)) {
+    throw sim::UsageError(
+        fmt::format("{} was not added: {}", member_, printable(problem.substr(code.size()), 1000)));
   }
   // Otherwise, the next round finds out what has become of it.
   if (!problem.empty()) co_return;

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "cluster/cluster_status.hpp"
 #include "cluster/store_access.hpp"
@@ -30,8 +29,6 @@ class MemberChange {
   // Afterwards: whether it is complete, and one line for people.
   bool is_complete() const noexcept { return is_complete_; }
   const std::string& result() const noexcept { return result_; }
-  // After a complete addition: a line for each member whose `hosts` has become unsafe.
-  const std::vector<std::string>& warnings() const noexcept { return warnings_; }
 
  private:
   Task<void> ask_leader(Env& env, const StatusRow* leader);
@@ -51,7 +48,6 @@ class MemberChange {
   TimePoint asked_at_;
   bool is_complete_ = false;
   std::string result_;
-  std::vector<std::string> warnings_;
 };
 
 }  // namespace piccolo::cli

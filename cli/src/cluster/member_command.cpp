@@ -44,9 +44,6 @@ int run_member_command(MemberAction action, const MemberOptions& options) {
   const std::string line = change.result() + "\n";
   if (change.is_complete()) {
     static_cast<void>(std::fputs(line.c_str(), stdout));
-    static_cast<void>(std::fflush(stdout));
-    for (const std::string& warning : change.warnings())
-      static_cast<void>(std::fputs(("warning: " + warning + "\n").c_str(), stderr));
     return sim::exit_passed;
   }
   static_cast<void>(std::fputs(("piccolo member: " + line).c_str(), stderr));

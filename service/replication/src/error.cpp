@@ -61,6 +61,9 @@ class ReplicationCategory final : public std::error_category {
       case Error::other_group:
         return "a member belongs to another group than the one that this client has used; check "
                "the members with `status`";
+      case Error::second_group:
+        return "after this addition, a member with a lost disk could found a second group; restart "
+               "the member that the log names, with all members and the new one in its `--members`";
     }
     return "an error of a newer version of piccolo::replication";
   }
@@ -81,7 +84,7 @@ bool may_have_been_executed(const std::error_code& code) noexcept {
   if (code.category() != replication_category()) return true;
   const auto error = static_cast<Error>(code.value());
   const bool is_refused_change = error >= Error::not_a_member && error <= Error::no_majority;
-  const bool is_refused = error >= Error::not_executed && error <= Error::no_change;
+  const bool is_refused = error >= Error::not_executed && error <= Error::second_group;
   return error >= Error::outcome_unknown && !is_refused_change && !is_refused;
 }
 

@@ -48,7 +48,7 @@ struct Answer {
   std::string reply;
   std::string leader;       // the address for its clients, if this member knows of another leader
   std::uint64_t group = 0;  // this member's, if it is done or the error is `other_group`
-  std::string warning;      // about a backup
+  std::string warning;      // about a backup, or the reason for `second_group`
   static constexpr std::array field_names{"kind", "error", "reply", "leader", "group", "warning"};
   auto fields() { return std::tie(kind, error, reply, leader, group, warning); }
 };

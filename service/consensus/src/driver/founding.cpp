@@ -1,12 +1,15 @@
 // How a group begins, and why it does so only once: docs/internals/consensus.md, "Disks that
 // forget".
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>
 
 #include "piccolo/consensus/detail/membership.hpp"
+#include "piccolo/consensus/detail/second_group.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo::consensus {
@@ -79,6 +82,48 @@ std::size_t Membership::founding_hosts() const {
   const std::vector<raft::Server>& servers = raft_.configuration().servers;
   const auto first = std::ranges::find(servers, founder().to_string(), &raft::Server::address);
   return first != servers.end() && first->id != raft_.self() ? 0 : hosts.size();
+}
+
+// Returns and logs why the node at this address must not be added now, or returns an empty string.
+// That node's own list only counts once it is connected. Members that are down are left out, both
+// with their lists and from the size of the group, because the node may be their replacement.
+std::string Membership::objection_to_adding(const HostPort& address) {
+  const raft::Configuration& group = raft_.configuration();
+  const std::string added = address.to_string();
+  const std::vector<MemberStatus> links = links_.members();
+  const MemberStatus* const node = connected_at(links, added);
+  if (node != nullptr && group.find(node->hello->server) != nullptr) return {};  // it has moved
+
+  // A node without a log cannot tell that the first of its hosts is another member.
+  const auto founding_hosts_in = [&group](const Hello& hello) -> std::uint64_t {
+    const auto is_its_founder = [&hello](const raft::Server& server) {
+      return server.id != hello.server && site_hash(server.address) == hello.first_host;
+    };
+    if (hello.fresh && std::ranges::any_of(group.servers, is_its_founder)) return 0;
+    return hello.health.founding_hosts;
+  };
+  std::vector<std::pair<std::string, std::uint64_t>> running;  // with their `founding_hosts`
+  for (const raft::Server& server : group.servers) {
+    if (server.id == raft_.self()) {
+      running.emplace_back(server.address, founding_hosts());
+    } else if (const Hello* const hello = links_.hello_of(server.id)) {
+      running.emplace_back(server.address, founding_hosts_in(*hello));
+    }
+  }
+  running.emplace_back(added, node != nullptr ? founding_hosts_in(*node->hello) : 0);
+
+  for (const auto& [member, listed] : running) {
+    if (!could_found_second_group(listed, running.size())) continue;
+    std::string objection = fmt::format(
+        "{0} would list only {1} of {2} members in {3}, and would create a second {4} if {5}; "
+        "list all members there, including {6}, restart {0}, and repeat the addition",
+        member, listed, running.size(), settings_.terms.hosts, settings_.terms.service,
+        listed == 1 ? "it lost its disk" : "those lost their disks", added);
+    env_.log.log(refused_addition_.count(env_.clock.now()), "[{}] is not added: {}", added,
+                 objection);
+    return objection;
+  }
+  return {};
 }
 
 void Membership::found_if_possible() {

@@ -1,6 +1,8 @@
 // An operator adds or removes a member, or chooses the leader, while the group works.
 
 #include <algorithm>
+#include <string>
+#include <utility>
 
 #include "piccolo/consensus/detail/membership.hpp"
 
@@ -20,24 +22,29 @@ void replace(std::vector<HostPort>& old_wishes, std::vector<HostPort>& wishes,
 
 }  // namespace
 
-Membership::Refusal Membership::change(Change change, const HostPort& address) {
-  if (raft_.role() != raft::Role::leader) return Refusal::not_leader;
+Membership::Decision Membership::change(Change change, const HostPort& address) {
+  if (raft_.role() != raft::Role::leader) return {Refusal::not_leader};
   const auto& servers = raft_.configuration().servers;
   const auto server = std::ranges::find(servers, address.to_string(), &raft::Server::address);
   const bool is_member = server != servers.end();
   switch (change) {
     case Change::add:
-      if (is_member && !contains(removed_, address)) return Refusal::is_member;
+      if (is_member && !contains(removed_, address)) return {Refusal::is_member};
+      if (std::string reason = is_member ? std::string() : objection_to_adding(address);
+          !reason.empty()) {
+        if (std::erase(added_, address) > 0) use_configuration();
+        return {Refusal::second_group, std::move(reason)};
+      }
       replace(removed_, added_, address);
       use_configuration();
       break;
     case Change::remove:
-      if (!is_member && !contains(added_, address)) return Refusal::not_a_member;
+      if (!is_member && !contains(added_, address)) return {Refusal::not_a_member};
       if (is_member && servers.size() == 1) {
         std::erase(removed_, address);  // or it would leave as soon as another member joins
-        return Refusal::last_member;
+        return {Refusal::last_member};
       }
-      if (is_member && !has_majority_without(server->id)) return Refusal::no_majority;
+      if (is_member && !has_majority_without(server->id)) return {Refusal::no_majority};
       if (!contains(removed_, address)) {
         removals_wait_until_ = saturating_add(env_.clock.now(), 4 * settings_.heartbeat);
       }
@@ -45,14 +52,14 @@ Membership::Refusal Membership::change(Change change, const HostPort& address) {
       use_configuration();
       break;
     case Change::lead:
-      if (!is_member) return Refusal::not_a_member;
+      if (!is_member) return {Refusal::not_a_member};
       if (transfer_.term != raft_.term() || transfer_.to != server->id)
         transfer_ = {raft_.term(), server->id};
       transfer_.is_wanted = true;
       begin_wanted_transfer();
       break;
   }
-  return Refusal::none;
+  return {Refusal::none};
 }
 
 // The leader takes no commands while it hands over. So it pauses between two attempts, in case the
@@ -74,7 +81,7 @@ void Membership::begin_due_removal() {
 }
 
 // The next change that an operator has asked for and that is possible now.
-std::optional<raft::Configuration> Membership::wanted_change() const {
+std::optional<raft::Configuration> Membership::wanted_change() {
   raft::Configuration next = raft_.configuration();
   for (const MemberStatus& member : links_.members()) {
     const bool is_wanted = std::ranges::find(added_, member.address) != added_.end();
@@ -83,6 +90,8 @@ std::optional<raft::Configuration> Membership::wanted_change() const {
     if (std::ranges::count(next.servers, address, &raft::Server::address) > 0) continue;
     const auto known = std::ranges::find(next.servers, member.hello->server, &raft::Server::id);
     if (known == next.servers.end()) {
+      // Since the request, this node has told its hosts, and others may have been added.
+      if (!objection_to_adding(member.address).empty()) continue;
       next.servers.push_back({member.hello->server, address, false});
     } else if (is_misled(member)) {
       continue;

@@ -20,6 +20,8 @@ Membership::Membership(const Parts& parts, Hello hello)
       steps_(parts.steps),
       told_(std::move(hello)) {
   if (parts.sizes.links.versions.newest >= 9) describe_hosts();
+  // The leader decides on an addition as soon as it has the new member's first hello.
+  told_.health.founding_hosts = founding_hosts();
 }
 
 void Membership::stepped(const raft::Event& event) {

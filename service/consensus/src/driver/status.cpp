@@ -48,7 +48,7 @@ std::string_view Driver::warn_of_disputed_backup() const {
 
 std::string second_group_warning(std::uint64_t founding_hosts, std::uint64_t voters,
                                  const Terms& terms) {
-  if (founding_hosts == 0 || founding_hosts > voters / 2) return {};
+  if (!could_found_second_group(founding_hosts, voters)) return {};
   return fmt::format(
       "lists only {} of {} members in {}, and would create a second {} if {}; list all members "
       "there, and restart it",

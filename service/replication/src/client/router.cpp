@@ -191,6 +191,8 @@ Task<Result<std::string>> Router::ask_leader(Request& request, TimePoint end, At
       attempts.is_unsure = attempts.is_unsure || answer.kind >= Answer::Kind::unsure;
       const bool is_redirected = learn(answer, *asked);
       if (answer.kind == Answer::Kind::done) co_return std::move(answer.reply);
+      if (answer.error == Error::second_group)
+        env_.log.error("The leader refuses the addition: {}", one_line(answer.warning));
       if (answer.kind == Answer::Kind::refused) co_return fail(answer.error);
       if (has_timed_out) pace.attempt = std::min(pace.attempt, left / 2) * 2;
       if (answer.error != Error::no_leader) pace.reason = answer.error;

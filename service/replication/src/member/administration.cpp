@@ -41,7 +41,8 @@ Answer Replica::change_members(Administer::Action action, const HostPort& addres
   const Change change = action == Administer::Action::add      ? Change::add
                         : action == Administer::Action::remove ? Change::remove
                                                                : Change::lead;
-  switch (driver_.membership().change(change, address)) {
+  auto [refusal, reason] = driver_.membership().change(change, address);
+  switch (refusal) {
     case Refusal::none:
       break;
     case Refusal::not_leader:
@@ -54,6 +55,11 @@ Answer Replica::change_members(Administer::Action action, const HostPort& addres
       return {Answer::Kind::refused, Error::last_member};
     case Refusal::no_majority:
       return {Answer::Kind::try_again, Error::no_majority};
+    case Refusal::second_group: {
+      Answer refused(Answer::Kind::refused, Error::second_group);
+      refused.warning = std::move(reason);
+      return refused;
+    }
   }
   return under_way;
 }

@@ -98,10 +98,9 @@ void Replica::change_members(std::string_view change, std::string_view address, 
   const bool removes = is_word(change, "remove");
   if (driver_.is_leader() && !adds && !removes && !is_word(change, "lead"))
     return replies.error("ERR use MEMBER ADD, MEMBER REMOVE or MEMBER LEAD");
-  switch (membership.change(adds      ? Change::add
-                            : removes ? Change::remove
-                                      : Change::lead,
-                            *parsed)) {
+  const Change wanted = adds ? Change::add : removes ? Change::remove : Change::lead;
+  const auto [refusal, reason] = membership.change(wanted, *parsed);
+  switch (refusal) {
     case Refusal::none:
       return replies.ok();
     case Refusal::not_leader:
@@ -115,6 +114,8 @@ void Replica::change_members(std::string_view change, std::string_view address, 
       return replies.error("ERR the last member cannot be removed");
     case Refusal::no_majority:
       return replies.error("NOMAJORITY too many of the other members are down");
+    case Refusal::second_group:
+      return replies.error("SECONDSTORE " + reason);
   }
 }
 

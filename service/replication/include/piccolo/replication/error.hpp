@@ -34,7 +34,8 @@ enum class Error : std::uint8_t {
   too_many_clients = 18,
   not_permitted = 19,  // the client is none of the leader's `administrators`
   other_group = 20,
-  no_change = 21,  // the state could not answer a watch before its timeout
+  no_change = 21,     // the state could not answer a watch before its timeout
+  second_group = 22,  // after the addition, a member with a lost disk could found a second group
 };
 
 std::error_code make_error_code(Error error) noexcept;

@@ -26,7 +26,12 @@ class Membership {
     is_member,
     not_a_member,
     last_member,
-    no_majority,  // too many of the other members are down
+    no_majority,   // too many of the other members are down
+    second_group,  // after the addition, a member with a lost disk could found a second group
+  };
+  struct Decision {
+    Refusal refusal = Refusal::none;
+    std::string reason = {};  // for `second_group`: names the member, and the fix
   };
 
   // `hello` has what does not depend on the log.
@@ -53,7 +58,7 @@ class Membership {
   // were removed.
   void review();
   // Begins a change that an operator has asked for, and does not wait until it is complete.
-  Refusal change(Change change, const HostPort& address);
+  Decision change(Change change, const HostPort& address);
 
   // ---- questions ----
 
@@ -82,6 +87,7 @@ class Membership {
   const HostPort& founder() const;
   std::optional<raft::Configuration> empty_members() const;
   void warn_if_nobody_founds();
+  std::string objection_to_adding(const HostPort& address);
   void found_if_possible();
   Task<void> found();
   Task<void> confirm_sender(std::shared_ptr<raft::Message> first);
@@ -111,7 +117,7 @@ class Membership {
   void warn_if_lost();
 
   // member_command.cpp
-  std::optional<raft::Configuration> wanted_change() const;
+  std::optional<raft::Configuration> wanted_change();
   void begin_wanted_transfer();
   void begin_due_removal();
   void forget_finished_requests(const raft::Configuration& next);
@@ -150,6 +156,7 @@ class Membership {
   RareLine no_founder_{LogLevel::warn};
   RareLine lost_{LogLevel::warn};
   RareLine misled_{LogLevel::warn};
+  RareLine refused_addition_{LogLevel::warn};
 };
 
 }  // namespace piccolo::consensus
