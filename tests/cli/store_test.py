@@ -12,6 +12,7 @@ import struct
 import subprocess
 import threading
 import time
+from pathlib import Path
 
 import support
 from store_support import StoreTest, free_ports, redis
@@ -67,9 +68,31 @@ class Node(StoreTest):
     def test_an_address_that_the_machine_does_not_have_yet(self):
         port = free_ports(2)
         ports = ["--bind-port", str(port), "--client-port", str(port + 1)]
+        (self.folder / "config.toml").write_text('[tls]\nmembers = "off"\nclients = "off"\n', encoding="utf-8")
         self.fail_for_now([*ports, "--bind-host", "203.0.113.1"], "203.0.113.1", "address_not_available")
         (self.folder / "config.toml").write_text('[store]\nclient_host = "203.0.113.1"\npassword = "x"\n', encoding="utf-8")
         self.fail_for_now(ports, f"203.0.113.1:{port + 1} for clients", "address_not_available")
+
+    def test_a_port_for_members_that_other_machines_can_reach_needs_tls(self):
+        port = free_ports(2)
+        words = ["--bind-host", "203.0.113.1", "--bind-port", str(port), "--client-port", str(port + 1)]
+        node = ["node", "--log-level", "off", "--directory", str(self.folder / "other"), *words]
+        config = self.folder / "member.toml"
+        config.write_text('[store]\npassword = "x"\n', encoding="utf-8")
+        self.refuse([*node, "-c", str(config)], f"203.0.113.1:{port}", "`piccolo certs`", '`members = "off"` and `clients = "off"`',
+                    "needs no full stop")
+        config.write_text('[tls]\nmembers = "off"\n', encoding="utf-8")
+        self.refuse([*node, "-c", str(config)], 'set both `members` and `clients` to "off"')
+        # With these settings, the member goes on to listen. That fails, because the machine does not have the address.
+        self.succeed("certs", "-o", str(self.folder), "203.0.113.1")
+        files = '[tls]\nca = "ca.crt"\ncertificate = "member-203.0.113.1.crt"\nkey = "member-203.0.113.1.key"\n'
+        for use in "required", "optional", "off":
+            config.write_text(f'{files}members = "{use}"\n', encoding="utf-8")
+            self.fail_for_now([*words, "-c", str(config)], "address_not_available")
+
+    def test_the_sample_configuration_does_not_start_without_a_password_of_its_own(self):
+        sample = Path(__file__).resolve().parents[2] / "deploy/systemd/config.toml"
+        self.refuse(["node", "-c", str(sample), "--directory", str(self.folder / "data")], "set `password` in `[store]`")
 
     def test_the_name_of_a_new_directory_is_durable(self):
         if not shutil.which("strace"):

@@ -196,8 +196,8 @@ TEST_CASE("config errors: a list of passwords has no empty ones") {
 TEST_CASE("config errors: clients on other machines need a password") {
   CHECK(
       key_error("store", "client_host = \"0.0.0.0\"") ==
-      "15: other machines can connect to `client_host`, `0.0.0.0`; add a `password` to `[store]`, "
-      "or use `127.0.0.1`");
+      "15: other machines can connect to `client_host`, `0.0.0.0`; set `password` in `[store]` to "
+      "a long random text, or use `127.0.0.1`");
   for (const char* host : {"::", "10.0.0.1", "db-1.example.org"}) {
     const std::string key = std::string("client_host = \"") + host + "\"";
     CHECK_THAT(key_error("store", key), Catch::Matchers::StartsWith("15: other machines"));

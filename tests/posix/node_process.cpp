@@ -24,7 +24,8 @@ std::string to_toml(const StoreConfig& store) {
   if (store.folder.empty()) return {};
   return fmt::format(
       "[store]\nfolder = \"/{}\"\nclient_host = \"{}\"\nclient_port = {}\npassword = \"{}\"\n"
-      "heartbeat = {}\nleader_timeout = {}\nrequest_timeout = {}\nlog_bytes = {}\n",
+      "heartbeat = {}\nleader_timeout = {}\nrequest_timeout = {}\nlog_bytes = {}\n"
+      "[tls]\nmembers = \"off\"\nclients = \"off\"\n",
       store.folder, store.client_host, store.client_port, store.password,
       in_milliseconds(store.heartbeat), in_milliseconds(store.leader_timeout),
       in_milliseconds(store.request_timeout), store.log_bytes);

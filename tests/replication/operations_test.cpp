@@ -189,6 +189,65 @@ TEST_CASE("a client releases a large reply, whether it goes on or ends, and clos
   CHECK(words(caller.propose(Add{"a", 1})) == "1");
 }
 
+// ---- ports without TLS ----
+
+// A simulated network that judges addresses as the real one does.
+class ExposedNetwork final : public Network {
+ public:
+  explicit ExposedNetwork(Network& inner) : inner_(inner) {}
+
+  Result<Listener> listen(const Endpoint& local, const ListenOptions& options) override {
+    return inner_.listen(local, options);
+  }
+  Result<DatagramSocket> bind_datagram(const Endpoint& local,
+                                       const DatagramOptions& options) override {
+    return inner_.bind_datagram(local, options);
+  }
+  Result<std::vector<Address>> local_addresses() override { return inner_.local_addresses(); }
+  void start_connect(ConnectOperation& call) override { inner_.start_connect(call); }
+  void forget_connect(ConnectOperation& call) noexcept override { inner_.forget_connect(call); }
+  void start_resolve(ResolveOperation& call) override { inner_.start_resolve(call); }
+  void forget_resolve(ResolveOperation& call) noexcept override { inner_.forget_resolve(call); }
+
+ private:
+  Network& inner_;
+};
+
+Task<Result<void>> run_exposed(Env& env, Lab::Node& node) {
+  ExposedNetwork network(env.network);
+  Env exposed{env.executor, network,    env.storage,  env.clock,  env.random,
+              env.log,      env.probes, env.failures, env.workers};
+  replication::Member<Bench> member(exposed, node.options);
+  co_return co_await member.run();
+}
+
+TEST_CASE("a member without TLS refuses ports that other machines can reach") {
+  const auto starts = [](const char* listen_host, bool no_tls) {
+    Lab lab(1);
+    Lab::Node& node = lab.nodes[0];
+    node.options.listen_host = listen_host;
+    node.options.no_tls = no_tls;
+    node.run = &run_exposed;
+    lab.world.start(0);
+    lab.pass(3s);
+    if (lab.world.running(0)) return true;
+    CHECK(node.outcome == failure(Errc::tls_required));
+    CHECK(node.log.text.contains("`no_tls = true`"));
+    CHECK(!node.log.text.contains("Listening"));
+    return false;
+  };
+  for (const char* host : {"", "0.0.0.0", "::"}) {
+    CAPTURE(host);
+    CHECK(!starts(host, false));
+  }
+  for (const char* host : {"127.0.0.1", "localhost"}) {
+    CAPTURE(host);
+    CHECK(starts(host, false));
+  }
+  CHECK(starts("", true));
+  CHECK(starts("0.0.0.0", true));
+}
+
 // ---- certificates ----
 
 using tls::detail::SimulatedRun;
@@ -223,6 +282,27 @@ TEST_CASE("only administrators may change the members or take a backup") {
 
   lab.nodes[0].options.read_identity = nullptr;
   CHECK_THROWS_AS(replication::detail::check_options(lab.nodes[0].options), std::invalid_argument);
+}
+
+TEST_CASE("without a list of administrators, only a member's certificate may administer") {
+  const SimulatedRun certificates(Draws(1));
+  Lab lab(3);
+  for (Lab::Node& node : lab.nodes) {
+    node.options.read_identity = [own = SimulatedRun::identity_of({node.options.address.host})] {
+      return own;
+    };
+  }
+  lab.start_all<Bench>();
+  const HostPort& third = lab.nodes[2].options.address;
+  Caller<> app(lab, certified_as("n2"));  // the name of a member is not enough
+  CHECK(words(app.propose(Add{"a", 1})) == "1");
+  CHECK(words(app.backup()) == words(Error::not_permitted));
+  CHECK(words(app.let_lead(1)) == words(Error::not_permitted));
+  CHECK(words(app.wait(app.client().remove_member(third))) == words(Error::not_permitted));
+  CHECK(words(app.wait(app.client().add_member(third))) == words(Error::not_permitted));
+  Caller<> member(lab, {.identity = SimulatedRun::identity_of({"n2"})});
+  CHECK(member.backup().has_value());
+  CHECK(words(member.wait(member.client().remove_member(third))) == "done");
 }
 
 TEST_CASE("a certificate that is refused on a reload is used on neither port") {

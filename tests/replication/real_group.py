@@ -47,6 +47,7 @@ class Load:
 
 class Group(unittest.TestCase):
     tls = False
+    administrators = "app"  # with TLS
     leader_timeout = "300ms"
 
     def setUp(self):
@@ -70,7 +71,8 @@ class Group(unittest.TestCase):
         return ["serve", "--directory", name, "--address", self.address[name], "--client-port", self.client[name].split(":")[1],
                 "--members", ",".join(self.address[each] for each in members or self.members), "--metrics", self.http[name],
                 "--leader-timeout", self.leader_timeout, "--log-bytes", "20KiB",
-                *["--identity", "tls/member-127.0.0.1"] * self.tls]
+                *["--identity", "tls/member-127.0.0.1"] * self.tls,
+                *["--administrators", self.administrators] * bool(self.tls and self.administrators)]
 
     def spawn(self, *words, program=TALLY, **options):
         process = self.enterContext(subprocess.Popen([program, *words], cwd=self.directory, text=True, **options))

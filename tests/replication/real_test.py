@@ -290,15 +290,30 @@ class Access(Group):
 
     def test_administrators(self):
         self.make_certificates("--client", "ops")
-        self.start("a", "1", "--administrators", "nobody,ops")
-        self.assertEqual(self.ask("call", "Add", "x", "1"), "1")
-        self.until_ready()
-        for command, word in [("backup", "copy"), ("member add", self.address["b"]), ("member remove", self.address["a"]),
-                              ("member lead", self.address["a"])]:
-            self.assertIn("only the leader's `administrators`", self.ask(command, word, code=1))
-        self.assertFalse((self.directory / "copy").exists())
+        for self.administrators, code_of_ops in (None, 1), ("nobody,ops", 0):
+            self.start("a")
+            self.ask("call", "Add", "x", "1")
+            self.until_ready()
+            for command, word in [("backup", "copy"), ("member add", self.address["b"]), ("member remove", self.address["a"]),
+                                  ("member lead", self.address["a"])]:
+                self.assertIn("only the leader's `administrators`", self.ask(command, word, code=1))
+            self.assertFalse((self.directory / "copy").exists())
+            self.expect(code_of_ops, "backup", f"ops-{code_of_ops}", self.client["a"], "--identity", "tls/client-ops")
+            self.expect(0, "backup", f"member-{code_of_ops}", self.client["a"], "--identity", "tls/member-127.0.0.1")
+            self.stop("a")
         self.assertIn("its certificate is for `app`", self.log("a"))
-        self.expect(0, "backup", "copy", self.client["a"], "--identity", "tls/client-ops")
+
+    def test_ports_that_other_machines_can_reach_need_tls(self):
+        self.tls = False
+        serve = [*self.serve_words("a"), "--listen-host", "203.0.113.1"]
+        refusal = self.expect(2, *serve, "--log-level", "off")
+        for advice in "`piccolo certs`", "add --no-tls", "needs a full stop":
+            self.assertIn(advice, refusal)
+        # With either option, the member goes on to listen. That fails, because the machine does not have the address.
+        identity = ["--identity", "tls/member-127.0.0.1"]
+        for option in ["--no-tls"], identity:
+            self.assertIn("address_not_available", self.expect(1, *serve, *option))
+        self.assertIn("both a certificate and --no-tls", self.expect(2, *serve, "--no-tls", *identity))
 
 
 class Recovery(Group):

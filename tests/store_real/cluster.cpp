@@ -33,6 +33,10 @@ heartbeat = "20ms"
 leader_timeout = "200ms"
 request_timeout = "2s"
 log_bytes = 5000
+
+[tls]
+members = "off"
+clients = "off"
 )";
 
 }  // namespace

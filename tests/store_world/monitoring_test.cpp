@@ -183,7 +183,7 @@ TEST_CASE("the log has one line for each event") {
   REQUIRE(store.ask(0, {"MEMBER", "REMOVE", store.member(2)}) == "OK");
   store.run_for(3s);
   CHECK(lines(1, fmt::format("Members: [{}] was removed", store.member(2))) == 1);
-  CHECK(lines(0, "warn: ") == lines(0, "warn: Members connect without TLS"));
+  CHECK(lines(0, "warn: ") == 0);
   REQUIRE(store.ask(0, {"MEMBER", "LEAD", store.member(1)}) == "OK");
   store.run_for(1s);
   CHECK(lines(0, fmt::format("[{}] is the leader of term ", store.member(1))) == 1);

@@ -353,7 +353,6 @@ TEST_CASE("tls: a running store moves to TLS, one restart at a time") {
   std::vector<TlsConfig> tls(3);
   Site site;
   start_store(site, tls);
-  CHECK(site.lines_with("Members connect without TLS") == 3);
   const TlsConfig client = site.files->certify(CertificateRole::client, {"app"});
   int number = 0;
   for (const TlsUse use : {TlsUse::optional, TlsUse::required}) {
@@ -372,6 +371,7 @@ TEST_CASE("tls: a running store moves to TLS, one restart at a time") {
     CHECK(!site.wire.contains("INCR"));
   }
   CHECK(next_number(site, 0, TlsConfig()).starts_with("ERR this port requires TLS"));
+  CHECK(site.lines_with("Members can connect without TLS") == 3);  // only while it was optional
 }
 
 TEST_CASE("tls: strangers do not push out the connections of members") {
@@ -379,7 +379,7 @@ TEST_CASE("tls: strangers do not push out the connections of members") {
   Site site;
   tls = {site.member(0), site.member(1), site.member(2)};
   start_store(site, tls);
-  CHECK(site.lines_with("Members connect without TLS") == 0);
+  CHECK(site.lines_with("Members can connect without TLS") == 0);
   constexpr std::size_t strangers = 200;
   const std::size_t before = site.connects;
   const Endpoint port(site.world.host_address(0), DiscoveryConfig().bind_port);
