@@ -32,7 +32,7 @@ class Relay(socketserver.BaseRequestHandler):
 class Failover(StoreTest):
     def setUp(self):
         super().setUp()
-        _, self.peer_port, self.port = self.start_node()
+        self.node, self.peer_port, self.port = self.start_node()
         redis(self.port, "SET", "color", "green")
         self.relay = socketserver.TCPServer(("127.0.0.1", 0), Relay)
         self.relay.node, self.relay.cut, self.relay.meanwhile = self.port, set(), lambda _: None
@@ -67,6 +67,7 @@ class Failover(StoreTest):
     def test_a_change_whose_reply_is_lost_is_no_mistake(self):
         port = free_ports(2)
         member = f"127.0.0.1:{port}"
+        self.restart_with_hosts(self.node, self.peer_port, port)
         self.start("node", "--directory", "second", "--bind-port", str(port), "--client-port", str(port + 1),
                    "--peer", member, "--peer", f"127.0.0.1:{self.peer_port}")
         self.relay.meanwhile = lambda command: command == b"MEMBER" and self.wait_until(

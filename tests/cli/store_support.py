@@ -63,6 +63,16 @@ class StoreTest(CliTest):
         self.wait_until(lambda: piccolo("status", f"127.0.0.1:{port + 1}").code == 0, "the node is the leader")
         return node, port, port + 1
 
+    def restart_with_hosts(self, node, port, *others):
+        """Lets the only member, from `start_node`, also list these ports, so that the store can grow."""
+        node.terminate()
+        self.assertEqual(node.wait(PATIENCE), 0)
+        peers = [word for host in (port, *others) for word in ("--peer", f"127.0.0.1:{host}")]
+        node = self.start("node", "--directory", "data", "--bind-port", str(port), "--client-port", str(port + 1), *peers,
+                          stderr=subprocess.DEVNULL)  # fmt: skip
+        self.wait_until(lambda: piccolo("status", f"127.0.0.1:{port + 1}").code == 0, "the node is the leader again")
+        return node
+
     def members(self, port):
         """What `piccolo status` says, by address of the member."""
         status = json.loads(piccolo("status", "--json", f"127.0.0.1:{port}").out)

@@ -1,6 +1,7 @@
 """`piccolo certs`, real nodes and clients with TLS, and the permissions of the data."""
 
 import os
+import signal
 import socket
 import ssl
 import subprocess
@@ -53,6 +54,30 @@ class TlsTest(StoreTest):
             context.load_cert_chain(self.file(f"{certificate}.crt"), self.file(f"{certificate}.key"))
         with socket.create_connection(("127.0.0.1", port), PATIENCE) as plain:
             return context.wrap_socket(plain, server_hostname="127.0.0.1")
+
+
+class Hangups(TlsTest):
+    def test_SIGHUP_never_stops_a_member(self):
+        self.certs("127.0.0.1")
+        config = self.folder / "pipe.toml"
+        os.mkfifo(config)
+        secure = f'[tls]\nca = "certs/ca.crt"\ncertificate = "certs/{MEMBER}.crt"\nkey = "certs/{MEMBER}.key"\n'
+        for tls, client in ("", []), (secure, self.client()):
+            with self.subTest(tls=bool(tls)):
+                port = free_ports(2)
+                with open(self.folder / "n0.log", "w", encoding="utf-8") as log:
+                    node = self.start("node", "-c", config, stderr=log)
+                with open(config, "w", encoding="utf-8") as pipe:  # the node is reading its configuration now
+                    node.send_signal(signal.SIGHUP)
+                    pipe.write(f'[discovery]\nbind_port = {port}\n[store]\ndirectory = "{port}"\nclient_port = {port + 1}\n{tls}')
+                while "To apply a new configuration" not in (self.folder / "n0.log").read_text(encoding="utf-8"):
+                    self.assertIsNone(node.poll())
+                    node.send_signal(signal.SIGHUP)
+                self.wait_until(lambda: redis(port + 1, *client, "SET", "color", "green") == "OK", "the store works")
+                node.terminate()
+                while node.poll() is None:
+                    node.send_signal(signal.SIGHUP)
+                self.assertEqual(node.returncode, 0)
 
 
 class Certs(TlsTest):

@@ -35,16 +35,24 @@ TEST_CASE("members found exactly one group, whichever of them each lists first")
   }
 }
 
-TEST_CASE("a member whose list could found a second group has a warning") {
+TEST_CASE("a member whose list could found a second group blocks additions, and has a warning") {
   Lab lab(3);
   const std::vector<HostPort> all = lab.nodes[0].options.members;
   lab.nodes[0].options.members = {all[0]};
   lab.start_all<Bench>();
   Caller<> caller(lab);
   CHECK(lab.status(0).warning == "");
+  const Result<void> refused = caller.wait(caller.client().add_member(all[1]));
+  REQUIRE(words(refused) == words(Error::second_group));
+  CHECK(!replication::may_have_been_executed(refused.error()));
+  CHECK(caller.log.text.contains("n1:7001 would list only 1 of 2 members"));
+  lab.nodes[0].options.members = all;
+  lab.start<Bench>(0);
+  CHECK(lab.status(0).members.size() == 1);
   for (const ProcessId node : {1U, 2U}) REQUIRE(caller.wait(caller.client().add_member(all[node])));
   REQUIRE(caller.let_lead(1));
-  lab.pass(2s);
+  lab.nodes[0].options.members = {all[0]};
+  lab.start<Bench>(0);
   CHECK(lab.status(0).is_ready());
   CHECK(lab.status(0).warning.starts_with("lists only 1 of 3 members"));
   CHECK(lab.status(1).warning == "");

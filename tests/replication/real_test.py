@@ -238,11 +238,15 @@ class Status(Group):
         self.start("a")
         self.members = list("ab")
         self.start("b")
-        self.ask("member add", self.address["b"], to=["a"])
-        self.assert_fails(f"{self.address['a']} lists only 1 of 2 members", to=["b"])
+        refusal = self.ask("member add", self.address["b"], "--log-level", "error", to=["a"], code=1)
+        self.assertIn(f"{self.address['a']} would list only 1 of 2 members in `members`", refusal)
         self.stop("a")
         self.start("a")
+        self.ask("member add", self.address["b"], to=["a"])
         self.until_status(lambda status: status["healthy"])
+        self.stop("a")
+        self.start("a", members=["a"])
+        self.assert_fails(f"{self.address['a']} lists only 1 of 2 members", to=["b"])
 
     def test_held_versions(self):
         self.start("a")

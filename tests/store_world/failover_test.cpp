@@ -20,7 +20,7 @@ StoreConfig with_sentinel_name() {
 
 TEST_CASE("failover: a member that has stalled drops its input, also that of its backlog") {
   for (const HostId stalled : {0U, 1U}) {
-    ScriptedStore store(3, with_sentinel_name());
+    ScriptedStore store(3);
     const HostId host = store.world.add_host("app");
     ScriptedClient known(store, host, stalled);
     REQUIRE(known.ask("SET lock A") == "OK");
@@ -39,7 +39,7 @@ TEST_CASE("failover: a member that has stalled drops its input, also that of its
 }
 
 TEST_CASE("failover: bytes that a partition has delayed are dropped") {
-  ScriptedStore store(3, with_sentinel_name());
+  ScriptedStore store(3);
   const HostId host = store.world.add_host("app");
   ScriptedClient earlier(store, host, 0);
   REQUIRE(earlier.ask("SET lock A") == "OK");
@@ -64,7 +64,7 @@ TEST_CASE("failover: bytes that a partition has delayed are dropped") {
 }
 
 TEST_CASE("failover: a handover closes no connection") {
-  ScriptedStore store(3, with_sentinel_name());
+  ScriptedStore store(3);
   const HostId host = store.world.add_host("app");
   std::list<ScriptedClient> clients;
   for (HostId node = 0; node < 3; ++node)
@@ -117,7 +117,7 @@ TEST_CASE("failover: the deadline of a forwarded write passes while its leader i
   };
   for (Duration cut = 1600ms; cut < 2500ms; cut += 100ms) {
     CAPTURE(cut / 1ms);
-    CHECK(holder_after_cut(with_sentinel_name(), cut, suspend) == "A");
+    CHECK(holder_after_cut({}, cut, suspend) == "A");
   }
 }
 
@@ -132,7 +132,7 @@ TEST_CASE("failover: a write that is delayed beyond its deadline is sent again")
 }
 
 TEST_CASE("failover: a subscriber stays connected, unless it writes at once") {
-  ScriptedStore store(3, with_sentinel_name());
+  ScriptedStore store(3);
   const HostId host = store.world.add_host("app");
   ScriptedClient reader(store, host, 1);
   ScriptedClient writer(store, host, 1);

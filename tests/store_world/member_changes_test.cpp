@@ -1,5 +1,7 @@
 // Changes of the members while a machine is lost for good. In random campaigns, it comes back.
 
+#include <cstddef>
+#include <string>
 #include <vector>
 
 #include "catch.hpp"
@@ -20,7 +22,99 @@ Task<void> join_without_entries(Env& env) {
   CHECK(joined);
 }
 
+void restart_with_hosts(ScriptedStore& store, HostId node, const std::vector<HostId>& listed) {
+  std::vector<HostPort>& hosts = store.configs[node].discovery.hosts;
+  hosts.clear();
+  for (const HostId each : listed) hosts.push_back(HostPort::parse(store.member(each)).value());
+  store.world.kill(node);
+  store.world.start(node);
+  store.run_for(2s);
+}
+
+// The node runs with an empty disk afterwards, and is no member.
+void make_spare(ScriptedStore& store, HostId node) {
+  REQUIRE(store.ask(0, {"MEMBER", "REMOVE", store.member(node)}) == "OK");
+  store.run_for(2s);
+  store.world.inject(NewDisk{node}).heal();
+  store.world.start(node);
+  store.run_for(1s);
+}
+
+// Waits for the changes that are under way.
+std::size_t settled_voters(ScriptedStore& store) {
+  store.run_for(4s);
+  const std::string info = store.ask(0, {"INFO"});
+  CHECK_FALSE(info.contains("part=learner"));
+  std::size_t voters = 0;
+  for (std::size_t at = 0; (at = info.find("part=voter", at)) != std::string::npos; ++at) ++voters;
+  return voters;
+}
+
 }  // namespace
+
+TEST_CASE("an addition is refused while some member could then create a second store") {
+  for (const HostId leader : {0U, 1U}) {
+    CAPTURE(leader);
+    ScriptedStore store(4);
+    make_spare(store, 3);
+    restart_with_hosts(store, 1, {1, 0});
+    if (leader != 0) REQUIRE(store.ask(0, {"MEMBER", "LEAD", store.member(leader)}) == "OK");
+    store.run_for(2s);
+    const std::string refusal = store.ask(leader, {"MEMBER", "ADD", store.member(3)});
+    CHECK(refusal.starts_with("SECONDSTORE " + store.member(1) + " would list only 2 of 4"));
+    CHECK(settled_voters(store) == 3);
+
+    if (leader != 0) REQUIRE(store.ask(leader, {"MEMBER", "LEAD", store.member(0)}) == "OK");
+    store.run_for(2s);
+    restart_with_hosts(store, 1, {1, 0, 2, 3});
+    CHECK(settled_voters(store) == 3);
+    CHECK(store.ask(0, {"MEMBER", "ADD", store.member(3)}) == "OK");
+    CHECK(settled_voters(store) == 4);
+  }
+}
+
+TEST_CASE("an addition is refused if the new member could create a second store") {
+  ScriptedStore store(4);
+  make_spare(store, 3);
+  store.world.kill(3);
+  REQUIRE(store.ask(0, {"MEMBER", "ADD", store.member(3)}) == "OK");
+  restart_with_hosts(store, 3, {3, 0});
+  CHECK(settled_voters(store) == 3);
+  CHECK(store.logs[0].contains("is not added"));
+  CHECK(store.ask(0, {"MEMBER", "ADD", store.member(3)})
+            .starts_with("SECONDSTORE " + store.member(3)));
+  // With this order, only the other member could create a store.
+  restart_with_hosts(store, 3, {0, 3});
+  CHECK(store.ask(0, {"MEMBER", "ADD", store.member(3)}) == "OK");
+  CHECK(settled_voters(store) == 4);
+}
+
+TEST_CASE("an addition waits if an earlier one has made a list of hosts too short") {
+  ScriptedStore store(4);
+  restart_with_hosts(store, 1, {1, 0});
+  for (const HostId node : {2U, 3U}) make_spare(store, node);
+  for (const HostId node : {2U, 3U}) store.world.kill(node);
+  for (const HostId node : {2U, 3U})
+    REQUIRE(store.ask(0, {"MEMBER", "ADD", store.member(node)}) == "OK");
+  for (const HostId node : {2U, 3U}) store.world.start(node);
+  CHECK(settled_voters(store) == 3);
+}
+
+TEST_CASE("an addition can always replace a member that is down") {
+  ScriptedStore store(4);
+  make_spare(store, 3);
+  SECTION("although its own list is too short") { restart_with_hosts(store, 2, {2}); }
+  SECTION("although the list of another member is too short for one more") {
+    restart_with_hosts(store, 1, {1, 0});
+  }
+  REQUIRE(store.ask(0, {"MEMBER", "ADD", store.member(3)}).starts_with("SECONDSTORE"));
+  store.world.kill(2);
+  store.run_for(100ms);
+  CHECK(store.ask(0, {"MEMBER", "ADD", store.member(3)}) == "OK");
+  CHECK(settled_voters(store) == 4);
+  CHECK(store.ask(0, {"MEMBER", "REMOVE", store.member(2)}) == "OK");
+  CHECK(settled_voters(store) == 3);
+}
 
 TEST_CASE("a member is not removed if the others would have no majority") {
   ScriptedStore store(3);

@@ -152,7 +152,7 @@ class ReplicationTest(unittest.TestCase):
 
     def start_version_1(self):
         self.restore("backup-1", 5, version=1)
-        self.group.start(5, [5], "--request-bytes-max", "1KiB", "--log-bytes", "1MiB", "--listen-host", "127.0.0.1",
+        self.group.start(5, [5, 9], "--request-bytes-max", "1KiB", "--log-bytes", "1MiB", "--listen-host", "127.0.0.1",
                          "--log-level", "warn", version=1)
         self.group.wait_until_ready()
 
