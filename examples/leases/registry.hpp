@@ -17,6 +17,29 @@
 
 #include "piccolo/replication.hpp"
 
+// The registry keeps only the latest `changes_max` changes. Replies and notifications carry them in
+// batches of about `batch_bytes`, because an RPC message has at most 1 MiB.
+#ifdef LEASES_SMALL_LIMITS  // so that the short runs of the simulation test reach them
+inline constexpr std::size_t changes_max = 12, batch_bytes = 70;
+#else
+inline constexpr std::size_t changes_max = 10'000, batch_bytes = 65'536;
+#endif
+// For a name and its address. A page has at least one entry, and its message has two more names.
+inline constexpr std::size_t entry_bytes_max = 250'000;
+
+// Counts what is put into a batch.
+struct Batch {
+  std::size_t bytes = 0;
+
+  // Returns whether this still fits. The first item always does.
+  bool add(const std::string& service, const std::string& address) {
+    constexpr std::size_t numbers_and_lengths = 32;
+    const bool is_first = bytes == 0;
+    bytes += service.size() + address.size() + numbers_and_lengths;
+    return is_first || bytes <= batch_bytes;
+  }
+};
+
 // A service has got a new address, or has lost its entry if the address is empty.
 struct Change {
   std::uint64_t revision = 0;
@@ -63,7 +86,7 @@ struct Lookup {
   auto fields() { return std::tie(service); }
 };
 
-// A watch: it waits until there is a change after this revision.
+// A watch: it waits until there is a change after this revision, and returns the next batch.
 struct ChangesAfter {
   static constexpr std::string_view name = "ChangesAfter";
   static constexpr piccolo::replication::Watch watch{};
@@ -73,13 +96,36 @@ struct ChangesAfter {
   auto fields() { return std::tie(revision); }
 };
 
+// Some of the entries, in the order of their names.
+struct Page {
+  std::uint64_t revision = 0;
+  std::map<std::string, std::string> addresses;  // by service
+  std::optional<std::string> next;               // where the next page begins, if there is one
+  static constexpr std::array field_names{"revision", "addresses", "next"};
+  auto fields() { return std::tie(revision, addresses, next); }
+
+  // The revision stays that of the first page.
+  void append(const Page& later) {
+    addresses.insert_range(later.addresses);
+    next = later.next;
+  }
+};
+
+// Returns the page that begins at this name. The first page begins at the empty name.
+struct ListFrom {
+  static constexpr std::string_view name = "ListFrom";
+  using Reply = Page;
+  std::string service;
+  static constexpr std::array field_names{"service"};
+  auto fields() { return std::tie(service); }
+};
+
 struct Registry {
   static constexpr std::string_view name = "Registry";
   using Commands = std::tuple<Register, Subscribe, Notified>;
-  using Queries = std::tuple<Lookup, ChangesAfter>;
+  using Queries = std::tuple<Lookup, ChangesAfter, ListFrom>;
   using Context = piccolo::replication::Context;
   using Duration = piccolo::Duration;
-  static constexpr std::size_t changes_max = 10'000;
 
   struct Entry {
     std::string address;
@@ -100,7 +146,8 @@ struct Registry {
 
   bool apply(const Register& request, const Context& context) {
     if (request.address.empty() || request.lease <= Duration(0) ||
-        request.lease > std::chrono::days(1))
+        request.lease > std::chrono::days(1) ||
+        request.service.size() + request.address.size() > entry_bytes_max)
       return false;
     const auto [found, is_new] = entries.try_emplace(request.service, Entry{request.address});
     Entry& entry = found->second;
@@ -139,8 +186,19 @@ struct Registry {
 
   bool can_answer(const ChangesAfter& watch) const { return revision > watch.revision; }
   std::vector<Change> query(const ChangesAfter& watch) const {
-    return {std::ranges::upper_bound(changes, watch.revision, {}, &Change::revision),
-            changes.end()};
+    const auto first = std::ranges::upper_bound(changes, watch.revision, {}, &Change::revision);
+    auto end = first;
+    for (Batch batch; end != changes.end() && batch.add(end->service, end->address);) ++end;
+    return {first, end};
+  }
+
+  Page query(const ListFrom& list) const {
+    Page page{revision, {}, std::nullopt};
+    auto each = entries.lower_bound(list.service);
+    for (Batch batch; each != entries.end() && batch.add(each->first, each->second.address); ++each)
+      page.addresses.emplace(each->first, each->second.address);
+    if (each != entries.end()) page.next = each->first;
+    return page;
   }
 
  private:

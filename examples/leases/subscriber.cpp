@@ -1,4 +1,5 @@
-// Receives the leader's notifications, and prints them.
+// Receives the leader's notifications, and prints them. If it has missed changes, it says so, and
+// prints how the present entries differ from those that it knew.
 //
 //   leases_subscriber IP:PORT
 
@@ -13,18 +14,21 @@ namespace {
 
 Task<void> print_notifications(Env& env, Endpoint local) {
   Subscriber subscriber;
-  rpc::Server server(env);
-  server.on<Notification>([&subscriber](const Notification& message) {
-    std::size_t printed = subscriber.received.size();
+  subscriber.mirror.on_change = [&subscriber](const Change& change) {
+    std::cout << "leader " << subscriber.fence << " says: " << change.service
+              << (change.address.empty() ? " has expired" : " is at " + change.address) << '\n';
+  };
+  subscriber.on_missed = [] {
+    std::cerr << "leases_subscriber: changes are missing, so the leader has sent all entries\n";
+  };
+  const auto accept = [&subscriber](const auto& message) {
     const bool is_accepted = subscriber.accept(message);
-    for (; printed < subscriber.received.size(); ++printed) {
-      const Change& change = subscriber.received[printed];
-      std::cout << "leader " << message.fence << " says: " << change.service
-                << (change.address.empty() ? " has expired" : " is at " + change.address) << '\n';
-    }
     std::cout.flush();
     return is_accepted;
-  });
+  };
+  rpc::Server server(env);
+  server.on<Notification>([&accept](const Notification& message) { return accept(message); });
+  server.on<Listing>([&accept](const Listing& message) { return accept(message); });
   co_await server.run(local, std::chrono::milliseconds(100));
 }
 

@@ -27,8 +27,12 @@ endif()
 if(TARGET leases_world)
   piccolo_command_test("replication:the registry's world" COMMAND leases_world sim --seeds 1..${seeds} --shard none
     EXIT_CODE 0 OUTPUT "all ${seeds} seeds passed")
+  add_test(NAME "replication:the registry's backlog"
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/leases_backlog_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties("replication:the registry's backlog" PROPERTIES LABELS replication TIMEOUT ${default_timeout})
 else()
   piccolo_left_out("replication:the registry's world" ${needs_examples})
+  piccolo_left_out("replication:the registry's backlog" ${needs_examples})
 endif()
 
 # The checks of `BlockingClient`, against a real member and in a function node.

@@ -237,8 +237,10 @@ class Leases(Group):
 
     def check_changes(self, observers):
         """Every observer has exactly the changes of the group's own list, and those fit the commands of the clients."""
-        reply = self.ask("call", "ChangesAfter", "0")
-        listed = re.findall(r'revision: (\d+), previous: (\d+), service: "(.*?)", address: "(.*?)"', reply)
+        listed = []
+        while len(listed) < len(self.subscriber.changes):
+            reply = self.ask("call", "ChangesAfter", listed[-1][0] if listed else "0")
+            listed += re.findall(r'revision: (\d+), previous: (\d+), service: "(.*?)", address: "(.*?)"', reply)
         revisions, changes = [int(each[0]) for each in listed], [each[2:] for each in listed]
         self.assertEqual([int(each[1]) for each in listed], [0, *revisions[:-1]])
         for observer in observers:
