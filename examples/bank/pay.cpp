@@ -1,4 +1,5 @@
 // A client of the bank: `bank_pay HOST:PORT...` pays the rent, with the certificates in tls/.
+// It exits with 0 if the rent was paid, with 1 if it was not, and with 3 if that is unknown.
 
 #include <iostream>
 
@@ -10,7 +11,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-Task<void> pay(Env& env, std::vector<HostPort> members) {
+Task<void> pay(Env& env, std::vector<HostPort> members, int& exit_code) {
   replication::ClientOptions options;
   options.identity = tls::read_identity("tls/ca.crt", "tls/client-app.crt", "tls/client-app.key");
   replication::Client<Bank> bank(env, members, options);
@@ -24,8 +25,10 @@ Task<void> pay(Env& env, std::vector<HostPort> members) {
 
   if (paid) {
     env.log.info("The bank has replied {}", *paid);
+    if (*paid) exit_code = 0;
   } else if (replication::may_have_been_executed(paid.error())) {
     env.log.error("Do not pay again, as the rent may be paid: {}", format_error(paid.error()));
+    exit_code = 3;
   } else {
     env.log.error("Nothing was paid: {}", format_error(paid.error()));
   }
@@ -44,8 +47,10 @@ int main(int argc, char** argv) try {
     members.push_back(*member);
   }
   RealWorld world({.name = "pay"});
-  world.start(0, [&members](Env& env) { return pay(env, members); });
+  int exit_code = 1;
+  world.start(0, [&](Env& env) { return pay(env, members, exit_code); });
   world.run();
+  return exit_code;
 } catch (const std::exception& error) {
   std::cerr << "bank_pay: " << error.what() << '\n';
   return 1;

@@ -42,24 +42,27 @@ Task<void> send_feed(Board& board, const Follow& /*request*/, rpc::ServerStream<
 }
 
 // Each stream begins with the whole feed, because a name can lead to another node than before.
-Task<void> follow(Board& board, rpc::PeerSet& peers, rpc::Peer& peer) {
+// Returns why it has ended.
+Task<std::error_code> follow(Board& board, rpc::PeerSet& peers, rpc::Peer& peer) {
   rpc::ClientStream stream(peer, Follow());
   const Meet ours = meet(peers, Meet());
   const Result<Meet> theirs = co_await peer.call(ours, 10s);
-  if (!theirs) co_return;
+  if (!theirs) co_return theirs.error();
   meet(peers, *theirs);
   for (;;) {
     const Result<Value> value = co_await stream.receive();
-    if (!value) co_return;
+    if (!value) co_return value.error();
     board.merge(*value);
   }
 }
 
-Task<void> keep_following(Env& env, Board& board, rpc::PeerSet& peers, rpc::Peer& peer) {
+Task<void> keep_following(Env& env, Board& board, rpc::PeerSet& peers, HostPort host,
+                          rpc::Peer& peer) {
   for (;;) {
-    co_await follow(board, peers, peer);
+    const std::error_code why = co_await follow(board, peers, peer);
     const Result<void> slept = co_await env.clock.sleep_for(200ms);
     if (!slept) co_return;
+    env.log.warn("Following [{}] again after {}", host, format_error(why));
   }
 }
 
@@ -104,8 +107,9 @@ Task<void> serve(Env& env, const Settings& settings, std::optional<tls::Tls>& fo
   tasks.spawn(serve_web(env, settings.web, web, board));
   if (settings.metrics) tasks.spawn(serve_metrics(env, *settings.metrics, write_metrics));
   tasks.spawn(server.run(std::move(*listener), 500ms));
-  tasks.spawn(peers.run(
-      [&](const HostPort&, rpc::Peer& peer) { return keep_following(env, board, peers, peer); }));
+  tasks.spawn(peers.run([&](const HostPort& host, rpc::Peer& peer) {
+    return keep_following(env, board, peers, host, peer);
+  }));
   co_await tasks.join();
 }
 

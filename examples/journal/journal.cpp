@@ -46,39 +46,45 @@ class Primary {
   }
 
   // Runs for each backup.
-  Task<void> keep_replicating(const HostPort& /*address*/, rpc::Peer& backup) {
+  Task<void> keep_replicating(const HostPort& address, rpc::Peer& backup) {
     for (;;) {
-      co_await replicate(backup);
+      const std::error_code why = co_await replicate(backup);
       const Result<void> slept = co_await env_.clock.sleep_for(100ms);
       if (!slept) co_return;
+      env_.log.warn("Replicating to [{}] again after {}", address, format_error(why));
     }
   }
 
  private:
-  Task<void> replicate(rpc::Peer& backup) {
+  // This and the next two functions return why they have ended.
+  Task<std::error_code> replicate(rpc::Peer& backup) {
     rpc::ClientStream stream(backup, Replicate());
     const auto first = co_await stream.receive();
-    if (!first) co_return;
-    if (first->durable > records_.added())
-      co_return env_.log.error("A backup has more records than this primary; make it the primary");
+    if (!first) co_return first.error();
+    if (first->durable > records_.added()) {
+      env_.log.error("A backup has more records than this primary; make it the primary");
+      co_return std::make_error_code(std::errc::state_not_recoverable);
+    }
     note_copied(first->durable);
-    co_await race(env_.executor, send_records(stream, first->durable + 1), count_copies(stream));
+    const auto ended = co_await race(env_.executor, send_records(stream, first->durable + 1),
+                                     count_copies(stream));
+    co_return std::visit(std::identity(), ended);
   }
 
-  Task<void> send_records(rpc::ClientStream<Replicate>& stream, std::uint64_t first) {
+  Task<std::error_code> send_records(rpc::ClientStream<Replicate>& stream, std::uint64_t first) {
     for (std::uint64_t number = first;; ++number) {
       const Result<Record> record = co_await records_.read(number);
-      if (!record) co_return;
+      if (!record) co_return record.error();
       const Replicate::ClientMessage copy{number, *record};
       const Result<void> sent = co_await stream.send(copy);
-      if (!sent) co_return;
+      if (!sent) co_return sent.error();
     }
   }
 
-  Task<void> count_copies(rpc::ClientStream<Replicate>& stream) {
+  Task<std::error_code> count_copies(rpc::ClientStream<Replicate>& stream) {
     for (;;) {
       const auto state = co_await stream.receive();
-      if (!state) co_return;
+      if (!state) co_return state.error();
       note_copied(state->durable);
     }
   }
