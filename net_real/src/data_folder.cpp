@@ -34,7 +34,7 @@ void sync_name(const std::string& path, int folder) {
 }
 
 os::FileDescriptor open_folder(const std::string& path) {
-  if (::mkdir(path.c_str(), 0777) != 0 && errno != EEXIST && errno != EROFS) {
+  if (::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST && errno != EROFS) {
     refuse(path, system_error(errno), "cannot create it");
   }
   os::FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));

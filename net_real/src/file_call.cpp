@@ -113,7 +113,7 @@ void FileCall::perform() {
     case Kind::remove:
       return remove();
     case Kind::create_folder:
-      return check(::mkdirat(folder_, path_.c_str(), 0777));
+      return check(::mkdirat(folder_, path_.c_str(), S_IRWXU));
     case Kind::list:
       return list();
     case Kind::sync_folder:

@@ -38,6 +38,7 @@ class DemoTest(StoreTest):
 
     def test_a_folder_is_kept(self):
         demo = Demo(self, "--directory", "data")
+        self.assertEqual((self.folder / "data").stat().st_mode & 0o777, 0o700)
         port, _ = demo.nodes["n1"]
         self.assertEqual(redis(port, "SET", "color", "green"), "OK")
         self.refuse(["demo", "--directory", str(self.folder / "data")], "in use", "--directory")

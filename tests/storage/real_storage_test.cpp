@@ -2,6 +2,7 @@
 
 #include <sched.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
 
 #include <fstream>
 #include <functional>
@@ -49,6 +50,27 @@ TEST_CASE("only the last part of a folder's path is created") {
   CHECK(refusal(folder.path() + "/new") == "none");
   CHECK(std::filesystem::is_directory(folder.path() + "/new"));
   CHECK(refusal(folder.path() + "/missing/new").contains("cannot create it"));
+}
+
+Task<void> create_log_directory(Env& env) {
+  const Result<void> created = co_await env.storage.create_directory("log");
+  CHECK(created);
+}
+
+TEST_CASE("new data directories are private, and an existing one keeps its mode") {
+  namespace fs = std::filesystem;
+  const TemporaryFolder folder;
+  const mode_t old_mask = ::umask(0);
+  fs::create_directory(folder.path() + "/old");
+  for (const char* const name : {"/old", "/new"}) {
+    RealWorld world(options_with(folder.path() + name));
+    world.start(0, &create_log_directory);
+    world.run();
+  }
+  ::umask(old_mask);
+  CHECK(fs::status(folder.path() + "/old").permissions() == fs::perms::all);
+  for (const char* const name : {"/old/log", "/new", "/new/log"})
+    CHECK(fs::status(folder.path() + name).permissions() == fs::perms::owner_all);
 }
 
 TEST_CASE("a file in the place of the folder is refused") {

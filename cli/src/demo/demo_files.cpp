@@ -29,7 +29,8 @@ std::filesystem::path create_temporary_folder() {
 
 std::filesystem::path create_folder(const std::string& path) {
   std::error_code error;
-  std::filesystem::create_directories(path, error);
+  if (std::filesystem::create_directories(path, error))
+    std::filesystem::permissions(path, std::filesystem::perms::owner_all, error);
   if (!error) return std::filesystem::absolute(path);
   throw sim::UsageError(fmt::format("--directory: cannot create {}: {}; use a writable directory",
                                     path, error.message()));
