@@ -88,9 +88,9 @@ int piccolo::programs::run_with(const ProgramsExtension& extension, int argc, ch
   program.about = tool_description;
   program.version = PICCOLO_VERSION;
   program.worlds = {piccolo::programs::programs_world(extension)};
-  program.commands.emplace_back([&words](CLI::App& parser, int& exit_code) {
+  program.commands.emplace_back([&words, &program](CLI::App& parser, int& exit_code) {
     args::Command& app = args::Command::of(parser);
-    piccolo::programs::crash_test::add_command(app, exit_code, words);
+    piccolo::programs::crash_test::add_command(app, exit_code, words, program.worlds.front());
     piccolo::programs::add_stress_command(app);
     piccolo::detail::describe_commands_later(parser, "piccolo run", tool_help);
   });

@@ -395,5 +395,55 @@ class Supplying(SecretsTest):
             self.refuse(["scenario", "check", "bad.toml"], "bad.toml:4:", "does not say where the secret is")
 
 
+class OtherCommands(SecretsTest):
+    """`crash-test` and `stress` hide what `piccolo run` hides."""
+
+    def setUp(self):
+        super().setUp()
+        self.write(".env", "TOKEN=made-up-token-4711abc\n")
+        os.mkdir("../out")
+
+    def crash_test(self, code, *words, **variables):
+        done = piccolo("crash-test", *words, env=os.environ | variables)
+        self.console = done.out + done.err
+        self.assertEqual(done.code, code, self.console)
+        self.assertIn("${secret.", self.console)
+        self.assert_nowhere("made-up")
+        return done
+
+    def test_reports_and_files_of_crash_test(self):
+        # The second line is so long that the report cuts it within the secret.
+        check = '. ./.env; echo "using $TOKEN"; printf "%190s%s\\n" "" $TOKEN; test -s f'
+        command = ["--", "sh", "-c", ". ./.env; echo $TOKEN; echo $TOKEN > $TOKEN; sync; echo 2 > f"]
+        words = ["--setup", "echo 1 > f", "--check", check, "--junit", "../out/junit.xml"]
+        self.crash_test(1, *words, "--out", "../out/files", *command)
+        self.assertIn(b"*" * 21 + b"\n", [each.read_bytes() for each in Path("../out/files").iterdir()])
+        failure = json.loads(self.crash_test(1, *words, "--json", *command).out)["failures"][0]
+        self.assertIn("using ${secret.TOKEN}", failure["output"])
+        shown = piccolo("crash-test", *words, *command, env=os.environ | {"PICCOLO_SHOW_SECRETS": "1"})
+        self.assertIn("using made-up-token-4711abc", shown.out)
+
+    def test_errors_of_crash_test(self):
+        self.write("../elsewhere/.env", "OTHER=made-up-other-0815xyz\n")
+        for script in (". ./.env; echo $TOKEN; false", ". ../elsewhere/.env; echo $OTHER; false"):
+            self.crash_test(2, "--setup", script, "--check", "true", "--", "touch", "f")
+            self.crash_test(2, "--check", "true", "--", "sh", "-c", script)
+            self.crash_test(2, "--check", script, "--", "touch", "f")
+
+    def test_a_check_of_crash_test_that_hangs(self):
+        self.crash_test(1, "--timeout", "2s", "--setup", "echo 1 > f", "--check", "test -s f || while :; do :; done",
+                        "--", "sh", "-c", "echo made-up-token-4711abc > f")
+        self.assertIn("the check hangs", self.console)
+
+    def test_a_variable_in_the_command_of_crash_test(self):
+        self.crash_test(1, "--setup", "echo 1 > f", "--check", "test -s f", "--", "env", "KEY=made-up-key-99", "sh", "-c", "echo 2 > f",
+                        KEY="made-up-key-99")
+
+    def test_stress(self):
+        words = ["stress", "--seeds", "1..1", "--jobs", "1", "--out", "../out", "--junit", "../out/junit.xml"]
+        self.console = self.expect(1, [*words, "--", "sh", "-c", ". ./.env; echo $TOKEN; false"], "${secret.TOKEN}")
+        self.assert_nowhere("made-up")
+
+
 if __name__ == "__main__":
     main()

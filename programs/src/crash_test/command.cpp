@@ -12,13 +12,16 @@
 #include <string_view>
 #include <vector>
 
+#include "command/command_extension.hpp"
 #include "crash_test.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/junit.hpp"
+#include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "secret_keys.hpp"
 
 namespace piccolo::programs::crash_test {
 namespace {
@@ -130,9 +133,21 @@ std::string without_state(const args::Command& command, const char* program) {
   return command.count("--torn-writes") > 0 ? text + " --torn-writes" : text;
 }
 
+// The three commands as nodes of `piccolo run`, so that they have the same secrets.
+sim::Scenario scenario_of_commands(const Options& options, const sim::WorldDescription& world) {
+  std::string command;
+  for (const std::string& word : options.command) command += sim::shell_word(word) + " ";
+  sim::Scenario scenario(world);
+  scenario.programs.nodes = {{"setup", {options.setup, "--setup"}},
+                             {"command", {command, "--"}},
+                             {"check", {options.check, "--check"}}};
+  return scenario;
+}
+
 }  // namespace
 
-void add_command(args::Command& app, int& exit_code, std::span<char*> arguments) {
+void add_command(args::Command& app, int& exit_code, std::span<char*> arguments,
+                 const sim::WorldDescription& world) {
   args::Command* const command = app.add_subcommand(
       "crash-test", "Crash a command at every step, and check the files that it leaves");
   const auto flags = std::make_shared<Flags>();
@@ -171,10 +186,14 @@ void add_command(args::Command& app, int& exit_code, std::span<char*> arguments)
       "Example:\n  piccolo crash-test --setup 'seq 3000 > f' \\\n"
       "    --check 'test \"$( (cat f || zcat f.gz) | wc -l)\" = 3000' -- gzip f");
   command->preparse_callback([command, arguments] { refuse_stray_words(*command, arguments); });
-  command->callback([&app, &exit_code, command, flags, arguments] {
+  command->callback([&app, &exit_code, &world, command, flags, arguments] {
     Options options = read_flags(*flags, arguments);
     options.called = app.get_name() + " " + command->get_name();
     options.repeat = without_state(*command, arguments.front());
+    const sim::Scenario scenario = scenario_of_commands(options, world);
+    add_passed_variables(scenario.programs);
+    options.add_secrets = [&] { sim::commands_of(world).add_secrets_of_inputs(scenario); };
+    options.add_secrets();
     exit_code = run(options);
   });
 }

@@ -17,6 +17,8 @@
 #include "piccolo/sim/usage.hpp"
 #include "report.hpp"
 #include "result_json.hpp"
+#include "results/console.hpp"
+#include "results/out/saved_secrets.hpp"
 #include "runner.hpp"
 #include "search.hpp"
 #include "states.hpp"
@@ -43,7 +45,7 @@ class CrashTest {
     const Findings findings = options_.state ? check_one(*options_.state) : check_all();
     if (after_error_) return *after_error_;
     if (options_.json)
-      fmt::print("{}", result_json(options_, recording_, findings, shown_, runner_.refused()));
+      sim::print(result_json(options_, recording_, findings, shown_, runner_.refused()));
     if (!options_.junit.empty()) write_junit(findings);
     if (is_untested(findings)) return sim::exit_not_tested;
     return findings.failed == 0 ? sim::exit_passed : sim::exit_failed;
@@ -69,9 +71,9 @@ class CrashTest {
 
   // A watchdog may end the process at any time.
   void print_at_once(const std::string& text) const {
-    std::FILE* const to = options_.json ? stderr : stdout;
-    static_cast<void>(std::fputs(text.c_str(), to));
-    static_cast<void>(std::fflush(to));
+    if (options_.json) return sim::print_aside(text);
+    sim::print(text);
+    static_cast<void>(std::fflush(stdout));
   }
 
   void require_success(const DiskImage& files, std::string_view output, std::string_view when,
@@ -81,10 +83,18 @@ class CrashTest {
         fmt::format(
             "{}: {}, the check did not end within {} of CPU time; fix it, or raise `--timeout`\n",
             options_.called, when, format_duration(options_.timeout)));
+    options_.add_secrets();
     if (check.succeeded()) return;
     throw sim::UsageError(fmt::format("{}, the check {}; fix it{}{}", when,
                                       describe_end_in_line(check), advice,
                                       describe_refusals(runner_.refused())));
+  }
+
+  const CheckedState& show(const StateId& id) {
+    const CheckedState& checked = shown_.emplace_back(search_.examine(id));
+    options_.add_secrets();
+    print_at_once(describe_state(recording_, checked));
+    return checked;
   }
 
   Findings check_one(const StateId& id) {
@@ -95,8 +105,7 @@ class CrashTest {
           "--state: this command has no state `{}`; use the full command line from the report",
           id.to_string()));
     }
-    const CheckedState& checked = shown_.emplace_back(search_.examine(id));
-    print_at_once(describe_state(recording_, checked));
+    const CheckedState& checked = show(id);
     write_files(checked.state);
     if (options_.injects_errors)
       print_at_once(fmt::format("  repeat: {}\n", options_.command_to_repeat(id)));
@@ -118,8 +127,7 @@ class CrashTest {
       findings.possible_errors = errors.possible;
     }
     for (const StateId& id : findings.examples) {
-      const CheckedState& checked = shown_.emplace_back(search_.examine(id));
-      print_at_once(describe_state(recording_, checked));
+      const CheckedState& checked = show(id);
       if (&id == &findings.examples.front()) write_files(checked.state);
       print_at_once(fmt::format("  repeat: {}\n\n", options_.command_to_repeat(id)));
     }
@@ -131,6 +139,7 @@ class CrashTest {
   void write_files(const State& state) const {
     if (options_.out.empty()) return;
     const auto left_out = write_image(state.outcome.image, options_.out);
+    sim::blank_secrets_below(options_.out);
     if (!left_out) throw sim::UsageError("--out: " + left_out.error());
     print_at_once(fmt::format("  the files are in `{}`\n", one_line(options_.out)));
     for (const std::string& line : *left_out) print_at_once("    " + one_line(line) + "\n");

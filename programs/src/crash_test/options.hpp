@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -67,6 +68,9 @@ struct Options {
   bool is_strict = false;
   std::string called;  // the name of this command, for messages
   std::string repeat;  // the command line without `--state`, `--error`, `--out` and the command
+  // Adds the secrets of the project, and those in the files that the programs have read so far.
+  // Call it before their output is quoted, because a secret that was cut off cannot be recognised.
+  std::function<void()> add_secrets;
 
   std::string command_to_repeat(const StateId& id) const;
 };

@@ -8,19 +8,20 @@
 #include <string_view>
 #include <vector>
 
-#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/failure.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs::crash_test {
 namespace {
 
 using Kind = FileOperation::Kind;
 
-constexpr std::size_t listed_max = 12;  // of each list
-constexpr std::size_t line_max = 200;   // characters
+constexpr std::size_t listed_max = 12;   // of each list
+constexpr std::size_t line_max = 200;    // characters
+constexpr std::size_t printed_max = 60;  // characters of a printed line in the name of its step
 
 std::string file_in_words(std::string_view path) {
-  return path.empty() ? "a file without a name" : "`" + printable(path, line_max) + "`";
+  return path.empty() ? "a file without a name" : "`" + sim::cut_line(path, line_max) + "`";
 }
 
 // Without their newlines.
@@ -156,7 +157,7 @@ std::string list_lines(std::string_view title, const std::vector<std::string>& l
   if (lines.empty()) return {};
   std::string text = fmt::format("  {}:\n", title);
   for (std::size_t at = 0; at < std::min(lines.size(), listed_max); ++at)
-    text += fmt::format("    {}\n", printable(lines[at], 2 * line_max));
+    text += fmt::format("    {}\n", sim::cut_line(lines[at], 2 * line_max));
   if (lines.size() > listed_max)
     text += fmt::format("    and {} more\n", lines.size() - listed_max);
   return text;
@@ -204,7 +205,7 @@ std::vector<std::string> describe_files(const DiskImage& before, const DiskImage
 std::string quote_lines(std::string_view output) {
   std::string text;
   for (const std::string_view line : last_lines_of(output, listed_max))
-    text += fmt::format("    | {}\n", printable(line, line_max));
+    text += fmt::format("    | {}\n", sim::cut_line(line, line_max));
   return text;
 }
 
@@ -222,33 +223,33 @@ std::string describe_step(const Recording& recording, std::size_t number) {
     return describe_operation(*operation);
   const std::string output = recording.output_until(number);
   const auto lines = last_lines_of(output, 1);
-  return fmt::format("print `{}`", printable(lines.empty() ? "" : lines.back()));
+  return fmt::format("print `{}`", sim::cut_line(lines.empty() ? "" : lines.back(), printed_max));
 }
 
 std::string describe_end(const FinishedProgram& program) {
   if (program.code && !program.host_limit.empty())
     return fmt::format("exited with {} ({})", *program.code,
-                       printable(program.host_limit, line_max));
+                       sim::cut_line(program.host_limit, line_max));
   if (program.code) return fmt::format("exited with {}", *program.code);
   if (program.failure.empty()) {
     return fmt::format("or a process that it started did not end within {} of virtual time",
                        format_duration(virtual_time_max));
   }
   const std::string_view failure = program.failure;
-  return fmt::format("failed ({})", printable(piccolo::detail::headline_of(failure), line_max));
+  return fmt::format("failed ({})", sim::cut_line(piccolo::detail::headline_of(failure), line_max));
 }
 
 std::string describe_end_in_line(const FinishedProgram& program) {
   std::vector<std::string> lines;
   for (const std::string_view line : last_lines_of(program.output, 3))
-    lines.push_back(printable(line, line_max));
+    lines.push_back(sim::cut_line(line, line_max));
   if (lines.empty()) return describe_end(program) + ", without any output";
   return fmt::format("{} after `{}`", describe_end(program), fmt::join(lines, "`, `"));
 }
 
 std::string describe_refusals(const std::set<std::string>& refused) {
   if (refused.empty()) return {};
-  return "; not simulated: " + printable(fmt::format("{}", fmt::join(refused, ", ")), line_max);
+  return "; not simulated: " + sim::cut_line(fmt::format("{}", fmt::join(refused, ", ")), line_max);
 }
 
 std::string describe_crash(const Recording& recording, const StateId& id) {

@@ -22,6 +22,7 @@
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "report.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs::crash_test {
 namespace {
@@ -109,6 +110,7 @@ FinishedProgram Runner::run_to_end(LoneHost& host, Program program, std::string_
       fmt::format("{}: {} did not end within {} of CPU time; fix it, or raise `--timeout`\n",
                   options_.called, what, format_duration(options_.timeout)));
   FinishedProgram finished = run(host, std::move(program));
+  options_.add_secrets();
   if (must_succeed && !finished.succeeded()) {
     throw sim::UsageError(fmt::format("{} {}; fix it{}", what, describe_end_in_line(finished),
                                       describe_refusals(refused_)));
@@ -147,8 +149,8 @@ Recording Runner::record() {
 }
 
 FinishedProgram Runner::check(const DiskImage& files, std::string_view output, int code_of_hang,
-                              std::string message_of_hang, bool watches_calls) {
-  const Watchdog watchdog(options_.timeout, code_of_hang, std::move(message_of_hang));
+                              std::string_view message_of_hang, bool watches_calls) {
+  const Watchdog watchdog(options_.timeout, code_of_hang, sim::without_secrets(message_of_hang));
   LoneHost host = boot(options_.seed, "check", boot_time_, files);
   host.inspection().watches_calls = watches_calls;
   const auto program = [this, output](Env& env) {

@@ -22,7 +22,7 @@ class Runner {
   Recording record();
   // A check that takes too much CPU time ends the process with this code and message.
   FinishedProgram check(const DiskImage& files, std::string_view output, int code_of_hang,
-                        std::string message_of_hang, bool watches_calls = false);
+                        std::string_view message_of_hang, bool watches_calls = false);
   // The files after a shell command, whatever its exit code. It gets the paths as its arguments.
   DiskImage change(const DiskImage& files, std::string_view command,
                    std::span<const std::string> paths);
