@@ -1,7 +1,9 @@
 """Every invalid command line ends with exit code 2 and one line on standard error with the place and the fix."""
 
 import os
+import resource
 import tempfile
+from pathlib import Path
 
 from support import CliTest, main, piccolo
 
@@ -105,6 +107,28 @@ class Values(CliTest):
             refuse(good * 10_001, "more than 10000 faults")
         self.refuse(["sim", "--fault-list", "/dev/zero"], "/dev/zero", "longer than 1000 characters")
         self.refuse(["sim", "--fault", "1s isolate " + "n" * 1000 + " for 1s"], "--fault 1", "1000 characters")
+
+    def test_a_scenario_lists_at_most_10000_faults(self):
+        with tempfile.NamedTemporaryFile("w", suffix=".toml") as file:
+            def check(count, more=""):
+                Path(file.name).write_text("[faults]\nlist = [\n" + '"1s hold n1 -> n2 for 1ms",\n' * count + "]\n" + more)
+                return ["scenario", "check", file.name]
+
+            self.assertEqual(piccolo(*check(10_000)).code, 0)
+            self.refuse(check(10_001), ":2:8: ", "more than 10000 faults")
+            repro = '[repro]\nseed = 1\ninvariant = "progress"\n'
+            self.assertEqual(piccolo(*check(10_001, repro)).code, 0)
+
+    def test_many_unknown_keys_are_refused_in_linear_time(self):
+        with tempfile.NamedTemporaryFile("w", suffix=".toml") as file:
+            def cpu_seconds(head):
+                Path(file.name).write_text(head + "".join(f"k{number} = 1\n" for number in range(40_000)))
+                before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+                self.refuse(["scenario", "check", file.name], ":1:")
+                return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+
+            # The keys in one unknown section are only parsed. A search of all keys for each key takes 100 times as long.
+            self.assertLess(cpu_seconds(""), 10 * cpu_seconds("[unknown]\n") + 1)
 
     def test_listed_and_random_faults_cannot_be_combined(self):
         self.refuse(["sim", "--faults", "hup", "--fault", "2s isolate n1 for 3s"], "--faults", "--fault")

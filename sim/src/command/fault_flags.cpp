@@ -16,8 +16,6 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr std::size_t most_faults = 10'000;
-
 // The limits also end the reading of devices and endless pipes.
 void read_fault_list(const std::string& name, std::vector<ListedFault>& faults) {
   constexpr const char* fix = "use a file with one fault per line";
@@ -35,9 +33,9 @@ void read_fault_list(const std::string& name, std::vector<ListedFault>& faults) 
     if (!*has_line) return;
     const std::size_t begin = line.find_first_not_of(" \t");
     if (begin == std::string::npos || line[begin] == '#') continue;
-    if (faults.size() == most_faults) {
-      throw UsageError(
-          fmt::format("--fault-list: `{}` has more than {} faults; use fewer", name, most_faults));
+    if (faults.size() >= listed_faults_max) {
+      throw UsageError(fmt::format("--fault-list: `{}` has more than {} faults; use fewer", name,
+                                   listed_faults_max));
     }
     faults.push_back({place, line});
   }

@@ -19,6 +19,7 @@ const std::string* of_one_line(const TomlValue& value, const ConfigValue& key) {
 
 void report_stray(const TomlValue& entry, std::string_view section,
                   std::span<const std::string_view> names, Reading& reading) {
+  if (!reading.problems.would_keep(entry.key_at)) return;
   if (!entry.is_section() && report_misplaced(entry, section, reading.known, reading.problems)) {
     return;
   }

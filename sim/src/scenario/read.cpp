@@ -353,6 +353,8 @@ void read_entry(const TomlValue& entry, const TomlValue& root, const WorldDescri
   if (read_key(entry, top_keys(), scenario, reading.problems)) return;
   FaultTarget into{scenario, reading};
   if (read_key(entry, std::span(&broken_key, 1), into, reading.problems)) return;
+  // Only the first problem is shown, and each search of `root` takes linear time.
+  if (!reading.problems.would_keep(entry.key_at)) return;
   const bool has_programs = root.find("node") != nullptr || root.find("client") != nullptr;
   if (has_programs && world == nullptr) return;
   if (has_programs && format_of(*world).keys().empty())
@@ -369,6 +371,12 @@ void read_entry(const TomlValue& entry, const TomlValue& root, const WorldDescri
   report_stray(entry, "", names, reading);
 }
 
+void limit_listed_faults(const TomlValue& root, const Scenario& scenario, Problems& problems) {
+  if (scenario.repro || !scenario.listed || scenario.listed->size() <= listed_faults_max) return;
+  problems.report(root.find("faults")->find("list")->at,
+                  fmt::format("`list` has more than {} faults; use fewer", listed_faults_max));
+}
+
 void read_root(const TomlValue& root, const WorldDescription* world, Scenario& scenario,
                Reading& reading) {
   reading.known = known_keys(world);
@@ -377,6 +385,7 @@ void read_root(const TomlValue& root, const WorldDescription* world, Scenario& s
   if (const auto* const links = root.find("links")) read_links(*links, scenario, reading);
   if (world != nullptr) set_nodes_to_hosts(root, *world, scenario);
   if (world != nullptr) read_config(root, *world, scenario, reading.problems);
+  limit_listed_faults(root, scenario, reading.problems);
   // A repro file names all that its run needs, and those before 0.8.0 had no lateness.
   if (scenario.repro && root.find("lateness") == nullptr) scenario.lateness = false;
   // A repro file has all faults of its run. Its times are too tight for further ones.

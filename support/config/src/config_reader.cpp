@@ -7,8 +7,7 @@
 namespace piccolo {
 
 void Problems::report(TextPosition at, std::string what) {
-  if (first_ && first_->at <= at) return;
-  first_ = TextError(at, std::move(what));
+  if (would_keep(at)) first_ = TextError(at, std::move(what));
 }
 
 std::optional<std::string> Problems::first(std::string_view source_name) const {
@@ -98,6 +97,7 @@ bool report_misplaced(const TomlValue& entry, std::string_view here, std::span<c
 
 void report_unknown(const TomlValue& entry, std::string_view noun,
                     std::span<const std::string_view> known, Problems& problems) {
+  if (!problems.would_keep(entry.key_at)) return;
   problems.report(entry.key_at, fmt::format("unknown {} `{}`; {}", noun, printable(entry.key),
                                             suggestion(entry.key, known)));
 }

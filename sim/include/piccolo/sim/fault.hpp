@@ -108,6 +108,8 @@ std::string to_line(const Fault& fault, const FaultScene& scene);
 
 // Longer lines are rejected. A line with 64 hosts and the longest numbers fits.
 inline constexpr std::size_t fault_line_max = 1000;
+// The most faults that a user can list. A repro file has all faults of its run, however many.
+inline constexpr std::size_t listed_faults_max = 10'000;
 
 // Reads a line as `to_line` prints it. The name of a process also stands for its host. The error is
 // one line that says what is wrong and how to fix it. Also rejects faults that `complaint_about`

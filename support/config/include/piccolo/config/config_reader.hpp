@@ -20,6 +20,8 @@ namespace piccolo {
 class Problems {
  public:
   void report(TextPosition at, std::string what);
+  // Whether a problem at this position would be kept. If not, its message need not be computed.
+  bool would_keep(TextPosition at) const noexcept { return !first_ || at < first_->at; }
   // One line that begins with the position; empty if nothing was reported.
   std::optional<std::string> first(std::string_view source_name) const;
 
