@@ -12,18 +12,29 @@ namespace {
 
 // Has the memory for the way back to a loop, so that the other thread never allocates.
 struct WakeUp {
-  WakeUp(boost::asio::io_context& loop, std::shared_ptr<Changes> notified) noexcept
-      : io(loop), changes(std::move(notified)) {}
+  explicit WakeUp(boost::asio::io_context& loop) noexcept : io(loop) {}
+  virtual ~WakeUp() = default;
+  WakeUp(const WakeUp&) = delete;
+  WakeUp& operator=(const WakeUp&) = delete;
+
+  virtual void arrived() noexcept = 0;  // on the loop's thread
 
   boost::asio::io_context& io;
-  std::shared_ptr<Changes> changes;
   HandlerMemory memory;
+};
+
+struct Notification final : WakeUp {
+  Notification(boost::asio::io_context& loop, std::shared_ptr<Changes> notified) noexcept
+      : WakeUp(loop), changes(std::move(notified)) {}
+  void arrived() noexcept override { changes->notify(); }
+
+  std::shared_ptr<Changes> changes;
 };
 
 struct WakeUpHandler {
   using allocator_type = HandlerAllocator<void>;
   allocator_type get_allocator() const noexcept { return allocator_type(wake_up->memory); }
-  void operator()() const noexcept { wake_up->changes->notify(); }
+  void operator()() const noexcept { wake_up->arrived(); }
 
   std::shared_ptr<WakeUp> wake_up;
 };
@@ -51,16 +62,11 @@ void catch_write_signals() noexcept {
 
 }  // namespace
 
-struct WorkerPool::Offloaded : Entry, WakeUp {
+struct WorkerPool::Offloaded final : Entry, WakeUp {
   Offloaded(boost::asio::io_context& loop, const std::shared_ptr<detail::Job>& of) noexcept
-      : Entry{of}, WakeUp(loop, {of, &of->finished}) {}
+      : Entry{of}, WakeUp(loop) {}
+  void arrived() noexcept override { job->finish(); }
 };
-
-// Like work that has run, dropped work goes back to its own loop, and is destroyed there.
-WorkerPool::WorkerPool(std::size_t size) noexcept
-    : size_(size), queue_([](std::shared_ptr<Entry> dropped) {
-        post_wake_up(std::static_pointer_cast<Offloaded>(std::move(dropped)));
-      }) {}
 
 void WorkerPool::start(boost::asio::io_context& io, const std::shared_ptr<detail::Job>& job) {
   auto offloaded = std::make_shared<Offloaded>(io, job);
@@ -75,7 +81,8 @@ void WorkerPool::start(boost::asio::io_context& io, const std::shared_ptr<detail
   });
 }
 
-// The worker counts as free before the loop learns of the end, so that the next job finds it so.
+// The worker counts as free before the loop learns of the end, so that the next job finds it so. A
+// dropped job also goes back to its loop, to be destroyed there.
 void WorkerPool::work(std::shared_ptr<Entry> next) noexcept {
   while (next) {
     next->job->run();
@@ -86,9 +93,9 @@ void WorkerPool::work(std::shared_ptr<Entry> next) noexcept {
   }
 }
 
-std::uint64_t WorkerPool::abandon(const detail::Job& job, TimePoint now) noexcept {
+void WorkerPool::abandon(detail::Job& job) noexcept {
   const std::scoped_lock lock(mutex_);
-  return queue_.abandon(job, now);
+  queue_.abandon(job);
 }
 
 void WorkerPool::stop() noexcept {
@@ -100,7 +107,7 @@ void WorkerPool::stop() noexcept {
 }
 
 std::function<void()> RealWorkers::waker_of(std::shared_ptr<Changes> changes) {
-  return [wake_up = std::make_shared<WakeUp>(io_, std::move(changes))]() mutable {
+  return [wake_up = std::make_shared<Notification>(io_, std::move(changes))]() mutable {
     post_wake_up(std::move(wake_up));
   };
 }

@@ -3,7 +3,6 @@
 // The threads of `offload`.
 
 #include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -17,11 +16,11 @@ namespace piccolo::real {
 // The loops of a world share it.
 class WorkerPool {
  public:
-  explicit WorkerPool(std::size_t size) noexcept;
+  explicit WorkerPool(std::size_t size) noexcept : size_(size) {}
 
   // These may be called from any thread. The first job starts the threads.
   void start(boost::asio::io_context& io, const std::shared_ptr<detail::Job>& job);
-  std::uint64_t abandon(const detail::Job& job, TimePoint now) noexcept;
+  void abandon(detail::Job& job) noexcept;
   // Before the loops are destroyed: waits for the work that has begun, and drops the rest.
   void stop() noexcept;
 
@@ -41,9 +40,7 @@ class RealWorkers final : public detail::Workers {
   RealWorkers(boost::asio::io_context& io, WorkerPool& pool) noexcept : io_(io), pool_(pool) {}
 
   void start(std::shared_ptr<detail::Job> job) override { pool_.start(io_, job); }
-  std::uint64_t abandon(const detail::Job& job, TimePoint now) noexcept override {
-    return pool_.abandon(job, now);
-  }
+  void abandon(detail::Job& job) noexcept override { pool_.abandon(job); }
   std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
   detail::Reloads& ask_for_reloads() override {
     asked_for_reloads();

@@ -51,11 +51,11 @@ Task<void> SimWorkers::work(std::shared_ptr<Entry> entry) {
     detail::PausedWork paused;
     {
       const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::inline_worker, &paused);
-      job.run();
+      if (!job.run()) continue;
     }
     if (!paused.empty()) co_await paused.finish(*this);
     co_await clock_.sleep_for(std::min(draw_time(), time_limit_of(job)));
-    job.finished.notify();
+    job.finish();
   }
 }
 

@@ -29,9 +29,7 @@ class SimWorkers final : public detail::Workers {
         fibers_(executor, site_hash("offload")) {}
 
   void start(std::shared_ptr<detail::Job> job) override;
-  std::uint64_t abandon(const detail::Job& job, TimePoint now) noexcept override {
-    return queue_.abandon(job, now);
-  }
+  void abandon(detail::Job& job) noexcept override { queue_.abandon(job); }
   std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
   detail::Reloads& ask_for_reloads() override {
     takes_reloads_ = true;

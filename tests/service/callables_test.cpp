@@ -3,7 +3,7 @@
 #include <future>
 
 #include "captures.hpp"
-#include "piccolo/core/offload.hpp"
+#include "piccolo/core/offload_options.hpp"
 #include "piccolo/core/race.hpp"
 #include "piccolo/core/serve_connections.hpp"
 #include "piccolo/net_real/real_world.hpp"
@@ -128,7 +128,8 @@ BOTH_WORLDS("offloaded work outlives a wait that was canceled, and is destroyed 
     released.wait();
     *capture = true;
   };
-  co_await with_timeout(env.clock, 0s, offload(env, std::move(work)));
+  const OffloadOptions must_run{.if_canceled = OffloadOptions::IfCanceled::run};
+  co_await with_timeout(env.clock, 0s, offload(env, std::move(work), must_run));
   CHECK_FALSE(is_destroyed.is_set);
   release.set_value();
   co_await is_destroyed.wait();

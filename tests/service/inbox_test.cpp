@@ -3,7 +3,7 @@
 #include <mutex>
 #include <thread>
 
-#include "piccolo/core/offload.hpp"
+#include "piccolo/core/offload_options.hpp"
 #include "piccolo/core/race.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "support.hpp"
@@ -69,8 +69,9 @@ Task<void> blocked_job(Env& env) {
     to_totals.send_blocking(3).value();
     totals.close();
   };
+  const OffloadOptions must_run{.if_canceled = OffloadOptions::IfCanceled::run};
   const auto first = co_await with_timeout(
-      env.clock, 300ms, race(env.executor, offload(env, query), totals.receive(env)));
+      env.clock, 300ms, race(env.executor, offload(env, query, must_run), totals.receive(env)));
   CHECK((!first || (first->index() == 0 ? !std::get<0>(*first) : !std::get<1>(*first))));
   for (int row = 0; row < 3; ++row) {
     const Result<int> got = co_await rows.receive(env);

@@ -4,6 +4,7 @@
 #include <future>
 #include <memory>
 #include <numeric>
+#include <optional>
 #include <vector>
 
 #include "piccolo/core/detail/job_queue.hpp"
@@ -26,15 +27,21 @@ Records up_to(int count) {
   return all;
 }
 
-// The state of a node with one worker, which the first job keeps busy until all are canceled.
+// The state of a node with one worker. In a real world, the first job keeps that worker busy until
+// all jobs are canceled. In a simulation, the worker has the first job but has not woken up yet.
 struct Burst {
   Task<void> save(Env& env, int record) {
     const auto work = [this, record, released = release] {
+      if (is_real && record == 0) has_started.set_value();
       if (is_real) released.wait();
       saved.push_back(record);
     };
     ++queued;
-    co_await offload(env, work, options);
+    if (options) {
+      co_await offload(env, work, *options);
+    } else {
+      co_await offload(env, work);
+    }
   }
 
   Task<void> run(Env& env) {
@@ -42,8 +49,10 @@ struct Burst {
     Scope requests(env.executor);
     for (int record = 0; record < count; ++record) requests.spawn(save(watched.env, record));
     while (queued < count) co_await yield();
-    co_await cancel_and_join(requests);
-    disk.set_value();
+    if (is_real) has_started.get_future().wait();
+    requests.cancel();
+    disk.set_value();  // before the canceled tasks have resumed
+    co_await requests.join();
     const auto work = [] {};  // it comes after all other work that still runs
     const OffloadOptions must_run{.if_canceled = OffloadOptions::IfCanceled::run};
     co_await offload(env, work, must_run);
@@ -51,9 +60,10 @@ struct Burst {
   }
 
   int count = 0;
-  OffloadOptions options;
+  std::optional<OffloadOptions> options;
   bool is_real = false;
   int queued = 0;
+  std::promise<void> has_started;
   std::promise<void> disk;
   std::shared_future<void> release = disk.get_future().share();
   Records saved;
@@ -67,7 +77,8 @@ void run_in_world(std::uint64_t seed, const WorldOptions& options,
   REQUIRE(test::run_to_end(world).empty());
 }
 
-std::unique_ptr<Burst> cancel_a_burst(bool is_real, int count, OffloadOptions options = {}) {
+std::unique_ptr<Burst> cancel_a_burst(bool is_real, int count,
+                                      std::optional<OffloadOptions> options) {
   auto burst = std::make_unique<Burst>();
   burst->count = count;
   burst->options = options;
@@ -84,35 +95,28 @@ std::unique_ptr<Burst> cancel_a_burst(bool is_real, int count, OffloadOptions op
     WorldOptions simulated;
     simulated.workers = 1;
     simulated.ready_order = ReadyOrder::fifo;
+    simulated.lateness = false;
     run_in_world(1, simulated, program);
   }
   return burst;
 }
 
-TEST_CASE("canceled work still runs, in order") {
+TEST_CASE("canceled work that has not started never runs") {
   for (const bool is_real : {false, true}) {
-    const auto burst = cancel_a_burst(is_real, 2001);
-    CHECK(burst->saved == up_to(2001));
+    for (const auto& options : {std::optional<OffloadOptions>(), std::optional(OffloadOptions())}) {
+      const auto burst = cancel_a_burst(is_real, 500, options);
+      CHECK(burst->saved == up_to(is_real ? 1 : 0));
+      CHECK(burst->log.empty());
+    }
+  }
+}
+
+TEST_CASE("an option runs canceled work, in order") {
+  for (const bool is_real : {false, true}) {
+    const auto burst =
+        cancel_a_burst(is_real, 2500, OffloadOptions{.if_canceled = IfCanceled::run});
+    CHECK(burst->saved == up_to(2500));
     CHECK(burst->log.empty());
-  }
-}
-
-TEST_CASE("a large backlog of canceled work is dropped, with one warning") {
-  for (const bool is_real : {false, true}) {
-    const auto burst = cancel_a_burst(is_real, 2500);
-    CHECK(burst->saved == Records{0});
-    CHECK(burst->log.starts_with("warn: The workers of `offload` are overloaded"));
-    CHECK(std::ranges::count(burst->log, '\n') == 1);
-  }
-}
-
-TEST_CASE("an option always runs canceled work, or always drops it") {
-  for (const bool is_real : {false, true}) {
-    const auto kept = cancel_a_burst(is_real, 2500, {.if_canceled = IfCanceled::run});
-    CHECK(kept->saved == up_to(2500));
-    const auto dropped = cancel_a_burst(is_real, 12, {.if_canceled = IfCanceled::drop});
-    CHECK(dropped->saved == Records{0});
-    CHECK(kept->log + dropped->log == "");
   }
 }
 
@@ -130,14 +134,12 @@ class TickedQueue {
       }
       for (owed_ += jobs_per_100_ticks; owed_ >= 100; owed_ -= 100) add();
       while (!awaited_.empty() && now_ - awaited_.front()->queued_at >= 250ms) {
-        dropped = std::max(dropped, queue_.abandon(*awaited_.front(), now_));
+        queue_.abandon(*awaited_.front());
         awaited_.erase(awaited_.begin());
       }
     }
     return in_time;
   }
-
-  std::uint64_t dropped = 0;  // as far as warnings have said
 
  private:
   struct Nothing final : detail::Job {
@@ -163,24 +165,8 @@ TEST_CASE("under lasting overload, the workers soon finish only work that is sti
     CAPTURE(load);
     TickedQueue queue;
     queue.run(load == 110 ? 2000 : 250, load);
-    CHECK(queue.dropped > 0);
     CHECK(queue.run(10'000, load) >= 9500);
   }
-}
-
-TEST_CASE("short overload drops nothing, also after an earlier one has ended") {
-  TickedQueue queue;
-  for (int wave = 0; wave < 5; ++wave) {
-    queue.run(20, 5000);
-    queue.run(20'000, 50);
-    CHECK(queue.dropped == 0);
-  }
-  queue.run(1000, 200);
-  queue.run(20'000, 50);
-  CHECK(std::exchange(queue.dropped, 0) > 0);
-  queue.run(20, 5000);
-  queue.run(20'000, 50);
-  CHECK(queue.dropped == 0);
 }
 
 Task<void> time_a_job(Env& env, Duration after, Duration& longest) {

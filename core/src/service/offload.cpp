@@ -1,27 +1,49 @@
 #include "piccolo/core/offload.hpp"
 
+#include "piccolo/core/operation.hpp"
+
 namespace piccolo::detail {
+
+// Starts a job and waits for it. A cancellation reaches the workers at once, and not only when the
+// task resumes, so that none of them can start the job in between.
+class JobOperation final : public BasicOperation<JobOperation, void> {
+ public:
+  struct Description {
+    using operation_type = JobOperation;
+    Workers* workers;
+    const std::shared_ptr<Job>* job;
+  };
+
+  explicit JobOperation(Description description) noexcept
+      : workers_(*description.workers), job_(*description.job) {}
+  ~JobOperation() { abandon(); }
+
+  void start() {
+    fiber_->begins_work();
+    workers_.start(job_);
+    job_->waiting = this;
+  }
+  void forget() noexcept {
+    job_->waiting = nullptr;
+    workers_.abandon(*job_);
+  }
+
+ private:
+  Workers& workers_;
+  const std::shared_ptr<Job>& job_;
+};
+
+void Job::finish() noexcept {
+  if (waiting != nullptr) std::exchange(waiting, nullptr)->finish({});
+}
 
 Task<Result<void>> run_job(Env& env, std::shared_ptr<Job> job) {
   PICCOLO_ASSERT(env.workers != nullptr,
                  "this Env has no workers for `offload`: copy `workers` from that of the world");
   const Fiber* const fiber = co_await this_fiber();
-  if (fiber->cancel_requested()) co_return co_await job->finished.wait();  // which fails
   job->queued_at = env.clock.now();
-  fiber->begins_work();
-  env.workers->start(job);
-  Result<void> finished = failure(std::errc::operation_canceled);
-  // This also runs if the task is destroyed while it waits.
-  const auto abandon = [&](const Job* awaited) {
-    const std::uint64_t dropped = finished ? 0 : env.workers->abandon(*awaited, env.clock.now());
-    if (dropped == 0) return;
-    env.log.warn(
-        "The workers of `offload` are overloaded, so canceled work is dropped (dropped so far: "
-        "{}); use `OffloadOptions` for work that must run",
-        dropped);
-  };
-  const std::unique_ptr<const Job, decltype(abandon)> guard(job.get(), abandon);
-  finished = co_await job->finished.wait();
+  const JobOperation::Description work{env.workers, &job};
+  const Result<void> finished = co_await work;
   if (finished) fiber->took_effect();
   if (finished && job->exception) std::rethrow_exception(job->exception);
   co_return finished;

@@ -9,13 +9,13 @@
 // simulation, the seed chooses when it runs and when its result arrives; by default, that takes up
 // to 200 ms in all. There, it is never interrupted, so a simulation finds no data race in it.
 //
-// `work` must own all that it uses, and must not use `Env`. It is queued when the task is awaited,
-// and the oldest work goes first. An exception of `work` is rethrown.
+// `work` must own all that it uses, and must not use `Env`. It is queued when the task is awaited.
+// The oldest work goes first, except while callers give up: then the newest does, because it can
+// still be in time. An exception of `work` is rethrown.
 //
-// A cancellation ends the wait with `operation_canceled`, but the work still runs. Only if a large
-// backlog of canceled work has built up is that work dropped, with a warning in the log;
-// offload_options.hpp has the exact rule, and an option to always run or always drop it. Work that
-// has not begun when the process ends is dropped too.
+// A cancellation ends the wait with `operation_canceled`. Work that has started runs to its end,
+// and other work never runs; offload_options.hpp has an option to run it anyway. Work that has not
+// started when the process ends is dropped too.
 //
 // Workers have the signal mask of the loop that first calls this, and programs that they start
 // inherit it. A write to a closed pipe fails there with EPIPE, and does not end the process.
@@ -85,7 +85,7 @@ auto offload_with(Env& env, Work work, Job::IfCanceled if_canceled) {
 // Returns `Task<Result<T>>`, where `work()` returns `T`.
 template <class Work>
 [[nodiscard]] auto offload(Env& env, Work work) {
-  return detail::offload_with(env, std::move(work), detail::Job::IfCanceled::run_unless_overloaded);
+  return detail::offload_with(env, std::move(work), detail::Job::IfCanceled::drop);
 }
 
 }  // namespace piccolo

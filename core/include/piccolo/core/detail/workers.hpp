@@ -2,6 +2,7 @@
 
 // What an environment implements for `offload`, `Inbox`, `ReloadSignal` and sets of peers.
 
+#include <atomic>
 #include <cstdint>
 #include <exception>
 #include <functional>
@@ -12,6 +13,8 @@
 
 namespace piccolo::detail {
 
+class JobOperation;
+
 class Job {
  public:
   Job() = default;
@@ -19,26 +22,30 @@ class Job {
   Job(const Job&) = delete;
   Job& operator=(const Job&) = delete;
 
-  // Once, on any thread.
-  void run() noexcept {
+  // Once, on any thread. Returns false, and does nothing, if the job has been dropped.
+  bool run() noexcept {
+    if (is_dropped) return false;
     try {
       call();
     } catch (...) {
       exception = std::current_exception();
     }
+    return true;
   }
+  // Wakes the caller, if it still waits. Only for the thread of the environment.
+  void finish() noexcept;
 
-  // What becomes of the job if its caller gives up before it has a worker.
+  // What becomes of the job if its caller gives up before it has started.
   enum class IfCanceled : std::uint8_t {
-    run_unless_overloaded,  // it runs, unless a large backlog of canceled work has built up
-    run,                    // it always runs, in order, so the queue has no limit
-    drop,                   // it leaves the queue at once, without a warning
+    drop,  // it never runs
+    run,   // it still runs, in order, so the queue has no limit
   };
 
-  IfCanceled if_canceled = IfCanceled::run_unless_overloaded;
+  IfCanceled if_canceled = IfCanceled::drop;
+  std::atomic<bool> is_dropped = false;  // NOLINT(det-thread): real workers read it
   std::exception_ptr exception;
-  Changes finished;          // only for the thread of the environment
-  std::uint64_t ticket = 0;  // its place in the `JobQueue`
+  JobOperation* waiting = nullptr;  // only for the thread of the environment
+  std::uint64_t ticket = 0;         // its place in the `JobQueue`
   TimePoint queued_at;
 
  private:
@@ -59,11 +66,10 @@ struct Reloads {
 
 class Workers {
  public:
-  // Runs the job, and notifies `finished` in a later event.
+  // Runs the job, and calls its `finish` in a later event.
   virtual void start(std::shared_ptr<Job> job) = 0;
-  // Nobody waits for the job any more. If it is time to warn that overload has dropped work, this
-  // returns the number of jobs dropped so far, and otherwise 0.
-  virtual std::uint64_t abandon(const Job& job, TimePoint now) noexcept = 0;
+  // Nobody waits for the job any more, so its `if_canceled` applies.
+  virtual void abandon(Job& job) noexcept = 0;
   // Returns a function that notifies `changes` in a later event. Any thread may call it, once, and
   // only while this environment exists.
   virtual std::function<void()> waker_of(std::shared_ptr<Changes> changes) = 0;
