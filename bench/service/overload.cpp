@@ -36,7 +36,8 @@ std::unique_ptr<tls::Tls> tls_of(Env& env, const Words& words, std::size_t index
   if (index >= words.size()) return nullptr;
   const std::string certificate = words[index] + "/crt";
   return std::make_unique<tls::Tls>(
-      env, tls::read_identity(certificate, certificate, words[index] + "/key"));
+      env, tls::read_identity(certificate, certificate, words[index] + "/key"),
+      tls::Clients::anyone);
 }
 
 Task<Result<std::string>> execute(Env& env, bool offloads, const Work& request) {

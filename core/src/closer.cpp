@@ -111,8 +111,19 @@ Task<void> Closer::run(Stream stream, List::iterator place) {
   ended_.notify();
 }
 
+void Closer::clear() noexcept {
+  if (!empty() && !loss_) loss_ = std::make_error_code(std::errc::timed_out);
+  while (!empty()) {
+    List& list = closing_.empty() ? given_up_ : closing_;
+    Fiber& fiber = *list.front().fiber;
+    list.pop_front();
+    fibers_.destroy(fiber);
+  }
+  ended_.notify();
+}
+
 Task<Result<void>> Closer::flush() {
-  while (!closing_.empty() || !given_up_.empty()) {
+  while (!empty()) {
     const Result<void> waited = co_await ended_.wait();
     if (!waited) co_return waited;
   }

@@ -134,4 +134,25 @@ std::exception_ptr Loop::run(Until until) noexcept {
   return exception;  // the scope destroys all programs that have not ended
 }
 
+bool Loop::is_asked_to_halt() {
+  const std::lock_guard lock(mutex_);
+  return inbox_.halt;
+}
+
+void Loop::finish_closes(bool may_wait) noexcept {
+  const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::loop);
+  try {
+    while (may_wait && !is_asked_to_halt() && !closers_.may_exit()) {
+      if (executor_.idle()) {
+        io_.run_one();
+      } else {
+        slow_tasks_.run(resumptions_in_turn);
+        io_.poll_one();
+      }
+    }
+  } catch (...) {  // NOLINT(bugprone-empty-catch): no memory, so the streams are closed at once
+  }
+  closers_.clear();
+}
+
 }  // namespace piccolo::real

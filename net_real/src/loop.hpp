@@ -11,6 +11,7 @@
 #include "boost_asio.hpp"
 #include "logged_failures.hpp"
 #include "loop_context.hpp"
+#include "piccolo/core/detail/lasting_closers.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_real/real_world.hpp"
@@ -46,6 +47,9 @@ class Loop {
 
   // On the loop's thread. Returns the exception of a program, or null.
   std::exception_ptr run(Until until) noexcept;
+  // After a run: lets the graceful closes of TLS streams finish, until their time is up or the loop
+  // is halted. With `may_wait` false, it closes those streams at once.
+  void finish_closes(bool may_wait) noexcept;
   // Only between runs: handles one event, for example a signal or a call of `wake`.
   void wait_for_event() { io_.run_one(); }
   // Only between runs: the loop is no longer canceled or halted.
@@ -61,6 +65,7 @@ class Loop {
   void take_inbox();
   bool finished(Until until);
   void turn(Until until);
+  bool is_asked_to_halt();
 
   Executor executor_;
   // Destroyed after the members below, because their handlers are still stored in it.
@@ -75,6 +80,7 @@ class Loop {
   SlowTasks slow_tasks_;
   RealWorkers workers_;
   Env env_;
+  detail::LastingClosers closers_{env_};
   Scope* programs_ = nullptr;  // while `run` is running
   bool canceled_ = false;
   bool halted_ = false;

@@ -29,6 +29,8 @@ class RealWorld::Impl {
   explicit Impl(const RealOptions& options);
   ~Impl() {
     const auto forced_exit = exit_after_second_signal();
+    // For the streams that were closed after the last run.
+    for (const auto& each : loops_) each->finish_closes(std::uncaught_exceptions() == 0);
     if (folder_) folder_->stop();
     pool_.stop();
     resolver_.close();
@@ -141,6 +143,7 @@ void RealWorld::Impl::run() {
         threads.emplace_back([this, &exceptions, &others, index] {
           exceptions[index] = loops_[index]->run(Loop::Until::canceled);
           if (exceptions[index]) stop();
+          loops_[index]->finish_closes(exceptions[index] == nullptr);
           --others;
           loops_[0]->wake();
         });
@@ -151,6 +154,7 @@ void RealWorld::Impl::run() {
       exceptions[0] = std::current_exception();
     }
     stop();
+    loops_[0]->finish_closes(exceptions[0] == nullptr);
     // Keeps handling events, because a second signal may have to end the other loops.
     while (others != 0) loops_[0]->wait_for_event();
   }

@@ -69,6 +69,7 @@ ProcessInstance::ProcessInstance(WorldImpl& in, Process& of, Host& on)
 ProcessInstance::~ProcessInstance() {
   root.reset();
   workers.clear();
+  closers.clear();
   PICCOLO_ASSERT(open_descriptors() == 0,
                  "a stream, listener, datagram socket or file outlived its world");
 }

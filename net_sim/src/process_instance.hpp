@@ -4,6 +4,7 @@
 
 #include "disk/sim_storage.hpp"
 #include "lateness.hpp"
+#include "piccolo/core/detail/lasting_closers.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_sim/detail/process_tasks.hpp"
@@ -217,6 +218,7 @@ struct ProcessInstance final : ExecutorHook {
   Executor executor;
   SimWorkers workers;
   Env env;
+  detail::LastingClosers closers{env};
   Program program;              // must outlive its coroutine, which may be a lambda's
   bool sockets_closed = false;  // by the kernel, when the process ends
   bool paused = false;          // by a `Pause`, or because its host is suspended

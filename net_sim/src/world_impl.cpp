@@ -30,6 +30,7 @@ void destroy_tasks(detail::ProgramCode& code, ProcessInstance& instance) noexcep
   const detail::NodeClock clock(instance.is_cxx ? &instance.clock : nullptr);
   instance.root.reset();
   instance.workers.clear();
+  instance.closers.clear();
   code.process = killer;
 }
 
@@ -262,8 +263,9 @@ bool WorldImpl::run_tasks(ProcessInstance& instance) {
   }
   lateness.caught_up();
   code.is_running = 0;
-  if (instance.root->empty()) [[unlikely]]
-    end(instance.process, false);
+  if (instance.root->empty()) [[unlikely]] {
+    if (instance.root->exception() || instance.closers.may_exit()) end(instance.process, false);
+  }
   return true;
 }
 

@@ -229,7 +229,7 @@ asio::awaitable<int> close_code_after_stop(Stream stream, Scope& server) {
 }
 
 BOTH_WORLDS("a WebSocket on TLS says goodbye when its server drains") {
-  tls::Tls tls(env, Authority().member("a"));
+  tls::Tls tls(env, Authority().member("a"), tls::Clients::anyone);
   Listener listener = any_port(env);
   Result<Stream> stream = co_await env.network.connect(listener.local_endpoint());
   Scope scope(env.executor);

@@ -133,7 +133,7 @@ Task<void> expect_rest(Stream stream, std::string expected) {
 }
 
 BOTH_WORLDS("a drain closes idle connections, tells sessions, and lets requests finish") {
-  tls::Tls tls(env, Authority().member("a"));
+  tls::Tls tls(env, Authority().member("a"), tls::Clients::anyone);
   for (const bool is_secure : {false, true}) {
     Service service;
     Listener listener = any_port(env);
@@ -195,7 +195,7 @@ Task<Result<Stream>> slow_handshake(Env& env, tls::Tls& tls, Scope& servers, Str
 }
 
 Task<void> asks_after_handshake(Env& env) {
-  tls::Tls tls(env, Authority().member("a"));
+  tls::Tls tls(env, Authority().member("a"), tls::Clients::anyone);
   Service service;
   Listener listener = any_port(env);
   const Endpoint local = listener.local_endpoint();
@@ -214,7 +214,7 @@ Task<void> asks_after_handshake(Env& env) {
 }
 
 Task<void> calls_after_handshake(Env& env) {
-  tls::Tls tls(env, Authority().member("a"));
+  tls::Tls tls(env, Authority().member("a"), tls::Clients::anyone);
   rpc::Server server(env, tls.acceptor());
   server.on<Echo>([](const Echo& request) { return request.text; });
   Listener listener = any_port(env);

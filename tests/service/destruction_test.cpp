@@ -145,7 +145,7 @@ Task<void> accept_securely(tls::Tls* secure, Stream plain, Stream* accepted) {
 
 BOTH_WORLDS("destroying a Tls ends its handshakes and its reloads, and its streams go on") {
   const tls::Identity identity = Authority().member("a");
-  auto secure = std::make_unique<tls::Tls>(env, identity);
+  auto secure = std::make_unique<tls::Tls>(env, identity, tls::Clients::anyone);
   conformance::Pair silent = co_await conformance::connected_pair(env);
   conformance::Pair pair = co_await conformance::connected_pair(env);
   std::string handshake;
@@ -183,7 +183,7 @@ Task<void> keep_calling(rpc::Peer& peer, int* replies) {
 Task<void> misordered_node(Env& env, const tls::Identity& identity, Ending ending, Duration time,
                            int* replies) {
   Scope scope(env.executor);
-  const auto secure = std::make_unique<tls::Tls>(env, identity);
+  const auto secure = std::make_unique<tls::Tls>(env, identity, tls::Clients::anyone);
   const auto server = std::make_unique<rpc::Server>(env, secure->acceptor());
   server->on<Echo>([](const Echo& request) { return request.text; });
   server->on_stream<Chat>(&StreamPair::chat);

@@ -264,7 +264,7 @@ Task<void> make_calls(Env& env, Draws draws, const tls::Identity* identity,
   constexpr std::size_t count = 16;
   Calls script{env, differences, draws.between(1UZ, count)};
   std::optional<tls::Tls> tls;
-  if (identity != nullptr) tls.emplace(env, *identity);
+  if (identity != nullptr) tls.emplace(env, *identity, tls::Clients::anyone);
   const rpc::Options options{.message_bytes_max = 530'000,
                              .retry = 1ms,
                              .requests_per_connection_max = draws.between(1UZ, count),

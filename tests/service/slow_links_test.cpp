@@ -44,7 +44,7 @@ Task<void> take_upload(Env& env, tls::Tls& tls, Stream plain, Duration pause, st
 
 Task<void> upload(Env& env) {
   const tls::Identity identity = tls::detail::SimulatedRun::identity_of({"a"});
-  tls::Tls accepting(env, identity);
+  tls::Tls accepting(env, identity, tls::Clients::anyone);
   for (const Duration pause : {5ms, 5000ms}) {
     conformance::Pair pair = co_await conformance::connected_pair(env);
     std::size_t total = 0;

@@ -85,7 +85,7 @@ BOTH_WORLDS("a failed handshake keeps its cause") {
         {.protocols = {""}},
         {.min_version = Version::v1_3, .max_version = Version::v1_2}})
     CHECK_THROWS_AS(tls::Tls(env, server, anyone, bad), std::invalid_argument);
-  const tls::Tls::Wrap acceptor = tls::Tls(env, server).acceptor();
+  const tls::Tls::Wrap acceptor = tls::Tls(env, server, anyone).acceptor();
   const tls::Tls::Wrap connector = tls::Tls(env, server).connector("host");
   for (const tls::Tls::Wrap& orphan : {acceptor, connector})
     CHECK_THROWS_WITH(orphan(Stream()), test::contains_text("must outlive"));
@@ -136,7 +136,7 @@ Task<void> send_among_errors(tls::Tls* tls, Stream plain, std::string text) {
 
 BOTH_WORLDS("the errors of another user of OpenSSL do not reach a connection") {
   const Authority authority;
-  tls::Tls tls(env, authority.member("db"));
+  tls::Tls tls(env, authority.member("db"), tls::Clients::anyone);
   conformance::Pair pair = co_await conformance::connected_pair(env);
   std::string text(100'000, 'x');
   Scope scope(env.executor);
@@ -180,7 +180,7 @@ BOTH_WORLDS("a bad TLS identity is refused with its cause") {
   CHECK(refusal_of([&] {
           tls::Tls(env, {}, tls::Clients::certified);
         }).contains("need an authority"));
-  tls::Tls client(env, authority.anonymous());
+  tls::Tls client(env, authority.anonymous(), tls::Clients::anyone);
   CHECK(refusal_of([&] { client.acceptor(); }).contains("needs an identity with a certificate"));
   CHECK(refusal_of([&] { client.connector(""); }).contains("needs the host"));
   CHECK(!client.replace(mixed));
@@ -203,7 +203,7 @@ TEST_CASE("read_identity names the file that is wrong") {
 }
 
 Task<void> send_and_leave(Env& env, tls::Identity identity, Stream plain) {
-  tls::Tls tls(env, identity);
+  tls::Tls tls(env, identity, tls::Clients::anyone);
   Result<Stream> stream = co_await tls.accept(std::move(plain));
   co_await stream->write_text(std::string(300'000, 'x'));
   stream->close();

@@ -132,7 +132,8 @@ Task<Result<std::string>> execute(Env& env, Fill request, Ledger* ledger) {
 }
 Task<void> serve(Env& env, std::optional<tls::Identity> identity, Ledger* ledger) {
   std::optional<tls::Tls> tls;
-  rpc::Server server(env, identity ? tls.emplace(env, *identity).acceptor() : nullptr);
+  rpc::Server server(
+      env, identity ? tls.emplace(env, *identity, tls::Clients::anyone).acceptor() : nullptr);
   server.on<Fill>([&](Fill request) { return execute(env, request, ledger); });
   co_await server.run(Endpoint(Address(), 7000), 300ms);
 }

@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "piccolo/core/detail/lasting_closers.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/stream_io.hpp"
 
@@ -16,13 +17,19 @@ constexpr std::size_t unsent_bytes_max = std::size_t{64} << 10U;
 // An idle connection keeps no larger buffers.
 constexpr std::size_t idle_bytes_max = std::size_t{8} << 10U;
 
+piccolo::detail::LastingClosers& closers_of(const Env& env) noexcept {
+  PICCOLO_ASSERT(env.executor.closers() != nullptr,
+                 "TLS needs the executor of a `RealWorld` or of a simulated process");
+  return *env.executor.closers();
+}
+
 }  // namespace
 
+Channel::Owner::Owner(Env& env, piccolo::detail::CloseTimes times, std::size_t closing_max)
+    : streams(closers_of(env).create(times, closing_max)), refused(env, times, refused_max) {}
+
 Channel::Owner::~Owner() {
-  while (Channel* const each = channels.pop()) {
-    each->owner_ = nullptr;
-    each->detach();  // from the closer
-  }
+  while (Channel* const each = channels.pop()) each->owner_ = nullptr;
 }
 
 Channel::~Channel() {
@@ -88,7 +95,8 @@ Stream Channel::open(std::unique_ptr<Channel> channel, Owner& owner) {
   channel->fibers_.spawn(channel->guard_memory(channel->keep_writing()));
   channel->owner_ = &owner;
   owner.channels.push(*channel);
-  channel->attach(*channel, owner.streams, StreamLayer::of(channel->below_));
+  channel->kept_closer_ = owner.streams;
+  channel->attach(*channel, *owner.streams, StreamLayer::of(channel->below_));
   return Stream(*channel.release());
 }
 
@@ -118,8 +126,16 @@ void Channel::start_read() {
   has_space_.notify();
 }
 
-// An end without TLS' own notice is an ordinary end: many clients send none, and the protocols
-// above know where their messages end.
+// The connection has ended before the peer's closing notice, so the peer was killed or someone has
+// cut the connection. Linux reports a killed peer with a FIN or with a reset, depending on its
+// unread input, and both give the same error here. A graceful close discards the input, so it has
+// no need for the notice.
+Result<std::size_t> Channel::read_at_end() const noexcept {
+  if (const std::error_code error = input_end_.value_or(std::error_code())) return failure(error);
+  if (session_.is_encrypted() && !is_closing()) return failure(std::errc::connection_reset);
+  return 0U;
+}
+
 void Channel::try_read() noexcept {
   if (reading() == nullptr) return;
   // OpenSSL answers some records by itself, also those of a peer that never reads.
@@ -127,7 +143,7 @@ void Channel::try_read() noexcept {
     return complete_read(failure(std::errc::no_buffer_space));
   auto got = session_.read(reading()->buffer());
   if (!session_.output().empty()) has_output_.notify();
-  if (!got && input_end_) got = *input_end_ ? Result<std::size_t>(failure(*input_end_)) : 0U;
+  if (!got && input_end_) got = read_at_end();
   if (!got) return;
   if (!*got && owner_ != nullptr) log_reason(*owner_);
   undecoded_ = 0;

@@ -16,6 +16,9 @@ namespace {
 
 using Checked = std::expected<void, std::string>;
 
+// For TLS 1.2. OpenSSL's own list also has ciphers without forward secrecy, and ones in CBC mode.
+constexpr const char* default_ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
+
 Checked trust_authority(SSL_CTX* context, const ContextFiles& files, OSSL_LIB_CTX* library) {
   const auto certificates = read_certificates(files.authority, library);
   if (!certificates) return std::unexpected(certificates.error());
@@ -139,7 +142,7 @@ std::expected<Context, std::string> create_context(const ContextFiles& files, OS
   Context context;
   context.handle.reset(SSL_CTX_new_ex(library, nullptr, TLS_method()));
   SSL_CTX* const handle = context.handle.get();
-  if (handle == nullptr) {
+  if (handle == nullptr || SSL_CTX_set_cipher_list(handle, default_ciphers) != 1) {
     return std::unexpected(
         fmt::format("OpenSSL cannot start: {}; check its configuration", take_error()));
   }

@@ -42,7 +42,8 @@ class TlsCategory final : public std::error_category {
       case Error::own_refused:
         return "the peer rejects our certificate; check its host names and its role and the clocks";
     }
-    return "TLS failed: damaged data or no cipher in common; the peer needs TLS 1.2 or later";
+    return "TLS failed: damaged data or no cipher in common; the peer needs TLS 1.3 or else "
+           "TLS 1.2 with ECDHE and AES-GCM or ChaCha20";
   }
 };
 

@@ -21,6 +21,10 @@ Tls& owner_of_wrap(const std::weak_ptr<Tls*>& self) {
   throw std::logic_error("a `Tls` must outlive its acceptors and connectors; declare it first");
 }
 
+bool need_certificates(Clients clients) noexcept {
+  return clients != Clients::nobody && clients != Clients::anyone;
+}
+
 bool can_serve(const detail::Context& context) noexcept {
   X509* const own = SSL_CTX_get0_certificate(context.handle.get());
   return own != nullptr && X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) == 1;
@@ -59,7 +63,7 @@ struct Tls::Impl {
 
   std::shared_ptr<Tls*> self;
   Env& env;
-  Clients clients = Clients::anyone;
+  Clients clients = Clients::nobody;
   Options options = {};
   std::shared_ptr<detail::Context> context = nullptr;
   detail::Channel::Owner channels{
@@ -85,7 +89,7 @@ Tls::Tls(Env& env, const Identity& identity, Clients clients, Options options)
 Tls::~Tls() = default;
 
 std::expected<void, std::string> Tls::replace(const Identity& identity) {
-  if (impl_->clients != Clients::anyone && identity.authority.empty())
+  if (need_certificates(impl_->clients) && identity.authority.empty())
     return std::unexpected("client certificates need an authority; give the TLS identity one");
   const WallTime now = impl_->env.clock.wall_now();
   auto context =
@@ -116,9 +120,14 @@ Task<Result<Stream>> Tls::connect(Stream stream, std::string host) {
 Task<Result<Stream>> Tls::accept(Stream stream) {
   if (SSL_CTX_get0_certificate(impl_->context->handle.get()) == nullptr)
     throw std::invalid_argument("a TLS server needs an identity with a certificate and its key");
+  if (impl_->clients == Clients::nobody) {
+    throw std::invalid_argument(
+        "a `Tls` that accepts connections must say who may connect; pass `tls::Clients::members`, "
+        "`certified` or `anyone` as the third argument of its constructor");
+  }
   impl_->has_served = true;
   detail::Demand demand;
-  demand.certificate = impl_->clients != Clients::anyone;
+  demand.certificate = need_certificates(impl_->clients);
   if (impl_->clients == Clients::members) demand.peer = detail::Expected::member;
   return tasks_.own(impl_->secure(std::move(stream), std::move(demand)));
 }
@@ -151,7 +160,7 @@ Task<void> Tls::replace_on_reload(std::function<Identity()> read) {
   return tasks_.own(keep_replacing(impl_->env, *this, ReloadSignal(impl_->env), std::move(read)));
 }
 
-Task<Result<void>> Tls::flush() { return tasks_.own(impl_->channels.streams.flush()); }
+Task<Result<void>> Tls::flush() { return tasks_.own(impl_->channels.streams->flush()); }
 
 std::vector<std::string> Tls::peer_names(const Stream& stream) {
   const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());

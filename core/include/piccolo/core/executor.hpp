@@ -24,8 +24,9 @@
 namespace piccolo {
 
 namespace detail {
+class LastingClosers;
 class ThreadRole;
-}
+}  // namespace detail
 
 // Callbacks from an executor to the environment that runs it.
 class ExecutorHook {
@@ -109,6 +110,9 @@ class Executor {
   };
   bool is_draining() const noexcept { return draining_ > 0; }
 
+  // Where libraries close streams that may outlive them. Null if no environment runs this executor.
+  detail::LastingClosers* closers() const noexcept { return closers_; }
+
   // True once the node has been asked to stop, for example by SIGTERM. This tells a stop from a
   // cancellation that the program has caused itself. The environment sets it before it cancels.
   bool is_stopping() const noexcept { return is_stopping_; }
@@ -149,6 +153,7 @@ class Executor {
   template <class, class>
   friend class BasicOperation;
   friend class Scope;
+  friend class detail::LastingClosers;
   friend class detail::ThreadRole;
 
   [[gnu::noinline]] void compare_threads() const noexcept;
@@ -192,6 +197,7 @@ class Executor {
   std::size_t live_fibers_ = 0;
   std::uint64_t ended_tasks_ = 0;
   std::array<const char*, 32> ended_functions_{};  // a ring with the latest ones
+  detail::LastingClosers* closers_ = nullptr;
 };
 
 inline void Executor::post(Fiber& fiber) noexcept {

@@ -30,7 +30,8 @@ struct RealOptions {
   // world waits for the work that has begun.
   unsigned workers = 4;
   // Where the programs of all loops keep their files (`Env::storage`). If it is empty, they have
-  // none. It is created if only its last part is missing, and is locked against other processes.
+  // none. It is created with mode 0700 if only its last part is missing, and is locked against
+  // other processes.
   std::string directory{};
   // If a task holds its event loop for longer than this, the log has a warning that names it, at
   // most once a minute for each task. `Duration::max()` turns the warnings off.
@@ -71,6 +72,10 @@ class RealWorld {
   // loops and waits for them. The first signal cancels all programs and waits for them; a second
   // one destroys them immediately. Loop 0 runs on the calling thread. After all programs have
   // ended, rethrows the first exception of a program. May be called again.
+  //
+  // Unless a loop has ended with an exception or a second signal, it first finishes closing its TLS
+  // streams, for two seconds at most. The destructor does the same for streams that are closed
+  // later.
   //
   // If this or the destructor still waits a second after the second signal, for a task or offloaded
   // work that does not return, the process exits with 128 plus the signal's number.

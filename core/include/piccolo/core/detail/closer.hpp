@@ -36,6 +36,9 @@ class Closer {
   void close(Stream stream) noexcept;
   // Waits until no stream is left. Fails with the first loss since the last call.
   Task<Result<void>> flush();
+  // Closes its streams at once, which counts as a loss.
+  void clear() noexcept;
+  bool empty() const noexcept { return closing_.empty() && given_up_.empty(); }
 
  private:
   struct Closing {

@@ -3,13 +3,13 @@
 // TLS 1.2 and 1.3 on any `Stream`, with OpenSSL: docs/guide/tls.md. It is the library piccolo::tls.
 // The result of a handshake is an ordinary `Stream`.
 //
-//   tls::Tls secure(env, tls::read_identity("ca.crt", "n1.crt", "n1.key"));
+//   tls::Tls secure(env, tls::read_identity("ca.crt", "n1.crt", "n1.key"), tls::Clients::members);
 //   Result<Stream> stream = co_await secure.connect(std::move(plain), "n2");
 //   rpc::Server server(env, secure.acceptor());
 //
 // Certificates are valid or not by the wall clock of `Env`. Secrets never come from `Env::random`.
-// A read returns 0 also if the connection ends without TLS' own notice, so the protocol above must
-// know where its messages end.
+// A read only returns 0 after the peer's closing notice (close_notify). If the connection ends
+// without one, the data may be incomplete, and the read fails with `connection_reset`.
 
 #include <chrono>
 #include <cstdint>
@@ -59,14 +59,15 @@ Identity read_identity(const std::string& authority, const std::string& certific
 
 // Who may connect.
 enum class Clients : std::uint8_t {
-  anyone,
+  nobody,     // for a `Tls` that only connects
+  anyone,     // also those without a certificate
   certified,  // those with a certificate that the authority has signed
   members,    // only those with one of `piccolo certs HOST`, and not of `piccolo certs --client`
 };
 
 // Encrypts and authenticates streams with TLS, as a client or as a server.
-// It must outlive its acceptors and connectors. Destroying it ends its tasks at once; its streams
-// go on, but are no longer closed gracefully. A handshake has no timeout of its own.
+// It must outlive its acceptors and connectors. Destroying it ends its tasks at once, but its
+// streams go on. A handshake has no timeout of its own.
 class Tls {
  public:
   using Wrap = std::function<Task<Result<Stream>>(Stream)>;
@@ -76,9 +77,9 @@ class Tls {
   struct Options {
     Version min_version = Version::v1_2;
     Version max_version = Version::v1_3;
-    // In the syntax of openssl-ciphers(1). Empty: the defaults of OpenSSL.
-    std::string ciphers = {};        // for TLS 1.2, such as "ECDHE+AESGCM:ECDHE+CHACHA20"
-    std::string cipher_suites = {};  // for TLS 1.3
+    // In the syntax of openssl-ciphers(1).
+    std::string ciphers = {};        // for TLS 1.2; empty: "ECDHE+AESGCM:ECDHE+CHACHA20"
+    std::string cipher_suites = {};  // for TLS 1.3; empty: the defaults of OpenSSL
     // For ALPN. A server takes its first one that the client offers, and refuses a client that
     // offers only others.
     std::vector<std::string> protocols = {};
@@ -90,7 +91,7 @@ class Tls {
   };
 
   // Throws std::runtime_error, as `read_identity` does, if a part is damaged, expired or missing.
-  Tls(Env& env, const Identity& identity, Clients clients = Clients::anyone);
+  Tls(Env& env, const Identity& identity, Clients clients = Clients::nobody);
   // Also throws std::invalid_argument for an option that cannot work.
   Tls(Env& env, const Identity& identity, Clients clients, Options options);
   ~Tls();
@@ -101,7 +102,7 @@ class Tls {
   // whose `error_name` has the cause and the fix, or like a read. If the server refuses our
   // certificate, only the first read may tell.
   Task<Result<Stream>> connect(Stream stream, std::string host);
-  // The identity must have a certificate.
+  // Throws std::invalid_argument if the identity has no certificate, or with `Clients::nobody`.
   Task<Result<Stream>> accept(Stream stream);
   // The same as functions, for `rpc::Peer`, `rpc::Server` and `ServeOptions`.
   Wrap connector(std::string host);
@@ -118,9 +119,10 @@ class Tls {
   // `offload`, and passes the result to `replace`. Open connections stay. It logs the errors of
   // `replace`, and a std::runtime_error of `read`.
   Task<void> replace_on_reload(std::function<Identity()> read);
-  // A stream that is closed or destroyed is closed gracefully, but only while this object exists.
-  // This waits for all of them. It fails like `close_gracefully` if one may have lost bytes since
-  // the last call, and with `too_many_files_open` if one was given up for `closing_max`.
+  // A stream that is closed or destroyed is closed gracefully in the background, and a process that
+  // exits normally waits up to two seconds for that. This waits until all those closes have ended.
+  // It fails like `close_gracefully` if one may have lost bytes since the last call, and with
+  // `too_many_files_open` if one was given up for `closing_max`.
   Task<Result<void>> flush();
 
   // These are empty if the stream is closed or not one of `Tls`.

@@ -27,16 +27,15 @@ namespace piccolo::tls::detail {
 
 class Channel final : public StreamBackend, private piccolo::detail::StreamLayer {
  public:
-  // Has the channels that are being closed. Open ones may outlive it, and then close at once.
+  // What the channels of one `Tls` share. They may outlive it, and are still closed gracefully.
   struct Owner {
-    Owner(Env& env, piccolo::detail::CloseTimes times, std::size_t closing_max) noexcept
-        : streams(env, times, closing_max), refused(env, times, refused_max) {}
+    Owner(Env& env, piccolo::detail::CloseTimes times, std::size_t closing_max);
     ~Owner();
     Owner(const Owner&) = delete;
     Owner& operator=(const Owner&) = delete;
 
     static constexpr std::size_t refused_max = 16;
-    piccolo::detail::Closer streams;
+    const std::shared_ptr<piccolo::detail::Closer> streams;
     piccolo::detail::Closer refused;  // apart, so that a port scan displaces no data
     std::map<std::string_view, RareLine> reasons;
     piccolo::detail::WaitList<Channel> channels;
@@ -82,6 +81,7 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
   Task<void> keep_reading();
   Task<void> keep_writing();
   void try_read() noexcept;
+  Result<std::size_t> read_at_end() const noexcept;
   void try_write() noexcept;
   void log_reason(Owner& owner) noexcept;
   std::uint64_t output_end() noexcept { return sending_end_ + session_.output().size(); }
@@ -89,7 +89,8 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
   Env& env_;
   Stream below_;
   Session session_;
-  Owner* owner_ = nullptr;                    // while it is open, and the owner exists
+  std::shared_ptr<piccolo::detail::Closer> kept_closer_;  // keeps the owner's closer alive
+  Owner* owner_ = nullptr;                                // while it is open, and the owner exists
   std::optional<std::error_code> input_end_;  // no error: the peer has closed its direction
   std::uint64_t undecoded_ = 0;
   std::error_code output_error_;

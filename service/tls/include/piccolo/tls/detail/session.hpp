@@ -53,6 +53,7 @@ class Session {
   std::string& output() noexcept { return output_; }
 
   void begin(SSL_CTX* context, Demand demand, WallTime now);
+  bool is_encrypted() const noexcept { return ssl_ != nullptr; }
   // False if it needs more bytes from the peer.
   Result<bool> handshake() noexcept;
 
@@ -65,7 +66,7 @@ class Session {
   // OpenSSL's reason for `Error::failed` or `Error::unsuitable`, once. Otherwise null.
   const char* take_reason() noexcept { return std::exchange(reason_, nullptr); }
 
-  // Nothing if it needs more bytes from the peer; 0 at the end.
+  // Nothing if it needs more bytes from the peer; 0 after its closing notice.
   std::optional<Result<std::size_t>> read(std::span<std::byte> into) noexcept;
   // Takes all of it.
   Result<void> write(std::span<const std::byte> data) noexcept;
