@@ -25,6 +25,12 @@ image) echo other.example/app@sha256:{other}; echo 127.0.0.1:1/app@sha256:{own} 
 save) [ -e saved.tar ] && exec /bin/cp saved.tar "$3"; echo "No such image: $4" >&2; exit 1 ;;
 esac
 """.format(other="1" * 64, own="2" * 64)
+# Fails with the text of the file `error`.
+FAILING_SKOPEO = """#!/bin/sh
+echo >>attempts
+/bin/cat error >&2
+exit 1
+"""
 SKOPEO = shutil.which("skopeo")
 
 
@@ -131,6 +137,53 @@ class PullTest(ImageTest):
         self.use(image := f"{self.registry}/local:1")
         self.pull(0, "taken from docker and not pinned")
         self.assertEqual(self.contents(image), {"/name": b"local"})
+
+    def use_failing_skopeo(self):
+        os.remove("bin/skopeo")
+        self.write("bin/skopeo", FAILING_SKOPEO)
+        self.write("bin/docker", ENGINE)
+        self.save(b"local")
+
+    def test_an_outage_changes_no_pin(self):
+        (first, _), (second, _) = self.push("first:1", "old"), self.push("second:1", "old")
+        self.use(first, f'[node.b]\nimage = "{second}"\n')
+        self.pull(0)
+        pins = Path("piccolo.lock").read_text()
+        self.push("first:1", "new")
+        self.use_failing_skopeo()
+        self.write("bin/skopeo", FAILING_SKOPEO.replace("\n", f'\ncase "$*" in *first*) exec {SKOPEO} "$@" ;; esac\n', 1))
+        self.write("error", "reading manifest 1 in second: received unexpected HTTP status: 503 Service Unavailable")
+        self.pull(2, "503", "try again later", words=["--update"])
+        self.assertEqual(Path("piccolo.lock").read_text(), pins)
+        self.assertEqual(Path("attempts").read_text(), "\n" * 3)
+        self.assertEqual([self.contents(first), self.contents(second)], [{"/name": b"old amd64"}] * 2)
+
+    def test_a_short_outage_is_survived(self):
+        image, digest = self.push("brief:1", "")
+        self.use(image)
+        self.use_failing_skopeo()
+        self.write("bin/skopeo", FAILING_SKOPEO.replace("\n", f'\n[ -e attempts ] && exec {SKOPEO} "$@"\n', 1))
+        self.write("error", "pinging container registry: dial tcp: connect: connection refused")
+        self.pull(0, f"pulled {digest}")
+
+    def test_only_a_missing_image_comes_from_the_local_store(self):
+        self.use_failing_skopeo()
+        denied = "errors:\ndenied: requested access to the resource is denied\nunauthorized: authentication required"
+        for image, error, has_pin, code in [
+            ("app:1", "reading manifest 1 in app: manifest unknown", True, 0),
+            ("app:1", denied, False, 0),
+            ("app:1", denied, True, 2),
+            ("app:1", "x509: certificate signed by unknown authority", False, 2),
+            ("app:1", "reading blob sha256:0: 404 Not Found", False, 2),
+            ("localhost/app:1", "connect: connection refused", False, 0),
+        ]:
+            with self.subTest(error=error, has_pin=has_pin):
+                self.use(image)
+                self.write("error", error)
+                self.write("piccolo.lock", pins := "[images]\n" + f'"{image}" = "sha256:{"0" * 64}"\n' * has_pin)
+                self.assertNotIn("add --update", self.pull(code, words=["--update"]))
+                if code != 0:
+                    self.assertEqual(Path("piccolo.lock").read_text(), pins)
 
     def test_a_built_image(self):
         os.remove("bin/skopeo")

@@ -97,24 +97,20 @@ image::Pins read_pins(const std::string& file) {
       "{}:{}; correct it, or remove the file and run `piccolo run pull`", file, pins.error())));
 }
 
-// Each pin is saved at once, so that a later error does not lose it.
-void pull_image(const Container& container, const std::string& pins_file, bool updates) {
+void pull_image(const Container& container, bool updates, image::Pins& pins) {
   const std::string& name = container.image.text;
   if (name.starts_with('/')) {
     import_image(container);
     return sim::print(name_of(container) + ": is ready\n");
   }
-  const image::Pins old = read_pins(pins_file);
-  image::Pins pins = old;
   image::Pulled pulled;
   try {
-    pulled = image::pull({name, updates ? "" : pins[name], container.build_command});
+    pulled = image::pull({name, pins[name], container.build_command, updates});
   } catch (const image::ImageError& error) {
     refuse_image(container, error.what());
   }
   pins[name] = pulled.pin;
   if (pulled.pin.empty()) pins.erase(name);
-  if (pins != old) sim::write_whole_file("pull", pins_file, image::pins_text(pins));
   sim::print(fmt::format("{}: {}\n", name_of(container), pulled.report));
   static_cast<void>(std::fflush(stdout));
 }
@@ -132,11 +128,16 @@ void pull_images(const sim::WorldFlags& flags, bool updates,
   if (images.empty()) return sim::print(one_line(*chosen.file) + " names no images\n");
   const std::string pins_file = pins_file_for(flags);
   const image::Pins old = read_pins(pins_file);
-  // A missing build should not keep the others from being pulled.
+  // The pins of the published images change together or not at all, so an outage of a registry
+  // leaves the file as it was. Those images come first, so that a missing build does not matter to
+  // them.
   for (const bool is_built : {false, true}) {
+    const image::Pins before = read_pins(pins_file);
+    image::Pins pins = before;
     for (const Container& each : images) {
-      if (each.build_command.empty() != is_built) pull_image(each, pins_file, updates);
+      if (each.build_command.empty() != is_built) pull_image(each, updates, pins);
     }
+    if (pins != before) sim::write_whole_file("pull", pins_file, image::pins_text(pins));
   }
   if (read_pins(pins_file) != old)
     sim::print(fmt::format("wrote {}; commit it\n", one_line(pins_file)));

@@ -5,10 +5,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <ranges>
 #include <sstream>
+#include <thread>
 #include <utility>
 
 #include "import.hpp"
@@ -17,6 +19,7 @@
 #include "piccolo/os/descriptor_io.hpp"
 #include "reference.hpp"
 #include "refusal.hpp"
+#include "registry_errors.hpp"
 #include "sha256.hpp"
 
 namespace piccolo::image {
@@ -25,8 +28,16 @@ namespace {
 // skopeo, podman or docker has failed.
 class ToolError : public ImageError {
  public:
-  using ImageError::ImageError;
+  explicit ToolError(const std::string& message, RegistryError kind = RegistryError::other)
+      : ImageError(message), kind_(kind) {}
+  RegistryError kind() const noexcept { return kind_; }
+
+ private:
+  RegistryError kind_;
 };
+
+// podman gives this registry to the images that it builds, and usually nothing listens there.
+bool is_built_by_podman(const Reference& reference) { return reference.registry == "localhost"; }
 
 bool is_installed(std::string_view program) {
   const char* const path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): nobody sets it
@@ -53,16 +64,24 @@ class Puller {
  public:
   explicit Puller(const Cache& cache) : cache_(cache), lock_(cache) {}
 
-  // Returns the reference with the digest that it had.
+  // Returns the reference with the digest that it had. It tries again after transient errors.
   Reference from_registry(const Reference& wanted) {
-    if (is_installed("skopeo")) return with_skopeo(wanted);
-    for (const char* const engine : {"podman", "docker"}) {
-      if (is_installed(engine)) return with_engine(engine, wanted);
+    constexpr int attempts = 3;
+    for (int attempt = 1;; ++attempt) {
+      try {
+        return with_any_tool(wanted);
+      } catch (const ToolError& error) {
+        if (error.kind() != RegistryError::transient || attempt == attempts ||
+            is_built_by_podman(wanted))
+          throw;
+      }
+      std::this_thread::sleep_for(std::chrono::seconds(attempt));
     }
-    throw ImageError(
-        "cannot be pulled without skopeo, podman or docker; install one, as in `apt-get install "
-        "skopeo`");
   }
+
+  // True if the registry has resolved the tag, so that no later error means that it lacks the
+  // image.
+  bool has_found_tag() const noexcept { return has_found_tag_; }
 
   // Returns the engine that had it.
   std::optional<std::string> from_local_store(const std::string& name, const Reference& wanted) {
@@ -81,6 +100,16 @@ class Puller {
   const std::string& store_errors() const noexcept { return store_errors_; }
 
  private:
+  Reference with_any_tool(const Reference& wanted) {
+    if (is_installed("skopeo")) return with_skopeo(wanted);
+    for (const char* const engine : {"podman", "docker"}) {
+      if (is_installed(engine)) return with_engine(engine, wanted);
+    }
+    throw ImageError(
+        "cannot be pulled without skopeo, podman or docker; install one, as in `apt-get install "
+        "skopeo`");
+  }
+
   std::string work_file(std::string_view name) const {
     return os::path_in(lock_.work_directory(), name);
   }
@@ -92,7 +121,9 @@ class Puller {
     if (!errors.valid()) os::throw_errno(log);
     os::CommandResult result = os::run({.arguments = words, .errors = errors.get()});
     if (result.status == 0) return std::move(result.output);
-    throw ToolError(fmt::format("{}: {}", words.front(), last_message(Blob::of_file(log).text())));
+    const std::string text = Blob::of_file(log).text();
+    throw ToolError(fmt::format("{}: {}", words.front(), last_message(text)),
+                    classify_registry_error(text));
   }
 
   std::string import_files(const ImageFiles& files) const {
@@ -109,7 +140,7 @@ class Puller {
 
   // The pin is the digest of the index, as Docker shows it. `dir:` converts nothing, whereas `oci:`
   // would drop what only Docker's configuration has. Like Docker, it allows HTTP on loopback.
-  Reference with_skopeo(Reference wanted) const {
+  Reference with_skopeo(Reference wanted) {
     const auto skopeo = [&wanted](std::vector<std::string> words, const char* tls_flag) {
       if (wanted.is_on_loopback()) words.insert(words.begin() + 1, tls_flag);
       words.insert(words.begin(), {"skopeo", "--override-os=linux", "--override-arch=amd64"});
@@ -118,6 +149,7 @@ class Puller {
     if (wanted.digest.empty()) {
       wanted.digest = sha256_of(output_of(
           skopeo({"inspect", "--raw", "docker://" + wanted.text()}, "--tls-verify=false")));
+      has_found_tag_ = true;
     }
     if (cache_.find(wanted.text())) return wanted;
     const std::string directory = work_file("image");
@@ -145,6 +177,7 @@ class Puller {
   const Cache& cache_;
   const Cache::Lock lock_;
   std::string store_errors_;
+  bool has_found_tag_ = false;
 };
 
 Pulled pull_built(const PullRequest& request, const Cache& cache) {
@@ -158,9 +191,17 @@ Pulled pull_built(const PullRequest& request, const Cache& cache) {
       puller.store_errors(), one_line(request.build_command)));
 }
 
+// Whether the error shows that the registry lacks the image. A pin shows that it has had the
+// image, so a refusal then means that the login has expired.
+bool is_missing(const ToolError& error, const Reference& wanted, bool has_pin) {
+  if (error.kind() == RegistryError::missing) return true;
+  return !has_pin &&
+         (error.kind() == RegistryError::missing_or_private || is_built_by_podman(wanted));
+}
+
 Pulled pull_published(const PullRequest& request, const Cache& cache) {
   const Reference typed = pinned_reference(request.reference, "");
-  const Reference wanted = pinned_reference(request.reference, request.pin);
+  const Reference wanted = pinned_reference(request.reference, request.updates ? "" : request.pin);
   const auto pulled = [&](const Reference& found, std::string_view how) {
     if (const auto id = cache.id_for(found.text())) cache.add_key(typed.text(), *id);
     return Pulled{typed.digest.empty() ? found.digest : "",
@@ -171,15 +212,22 @@ Pulled pull_published(const PullRequest& request, const Cache& cache) {
   try {
     return pulled(puller.from_registry(wanted), "pulled");
   } catch (const ToolError& error) {
+    const bool lacks_image =
+        !puller.has_found_tag() && is_missing(error, wanted, !request.pin.empty());
     const std::string name = wanted.digest.empty() ? request.reference : wanted.text();
-    if (const auto engine = puller.from_local_store(name, wanted)) {
+    if (const auto engine = lacks_image ? puller.from_local_store(name, wanted) : std::nullopt) {
       if (!wanted.digest.empty()) return pulled(wanted, "taken from " + *engine + ":");
       return {"", fmt::format("taken from {} and not pinned, after this error of {}", *engine,
                               error.what())};
     }
     const std::string_view why = error.what();
     std::string_view fix = "check its name, the network, and your login (`skopeo login`)";
-    if (wanted != typed) fix = "if the registry no longer has the pinned digest, add --update";
+    if (lacks_image && wanted != typed)
+      fix = "the registry no longer has the pinned digest, so add --update";
+    if (!lacks_image && error.kind() == RegistryError::transient)
+      fix =
+          "check the network, and try again later; to use an image that only docker or podman has, "
+          "name a file from `docker save` instead";
     if (why.contains("amd64")) fix = "choose an image that exists for linux/amd64";
     throw ImageError(fmt::format("cannot be pulled: {}; {}", why, fix));
   }

@@ -8,8 +8,9 @@ namespace piccolo::image {
 
 struct PullRequest {
   std::string reference;
-  std::string pin = {};            // the digest to get; empty: what the tag means now
+  std::string pin = {};            // the digest that the reference is pinned to, if any
   std::string build_command = {};  // of an image that is built here, and so is in no registry
+  bool updates = false;            // get what the tag means now, even if it has a pin
 };
 
 struct Pulled {
