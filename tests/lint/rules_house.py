@@ -83,6 +83,7 @@ _ALLOWED = [
     ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("service/consensus/*/offline.?pp", {"det-process"}, "only the commands for operators call it"),
+    ("service/consensus/src/offline/*", {"det-process"}, "only the commands for operators call it"),
     ("service/replication/src/blocking/*", {"det-thread", "det-process"}, "the client for ordinary threads, which no simulated node uses"),
     ("service/replication/src/command/*", {"det-process"}, "the command line, which only runs in production"),
     ("service/replication/world/src/shifted_clock.cpp", {"det-clock", "det-process", "det-static", "det-thread-local"}, "shifts the real clock, to show that the user's code reads it"),

@@ -395,7 +395,9 @@ class Recovery(Group):
             vote.write(b"data: own, wrong")
             vote.flush()
             outvoted = "has differed from that of the majority"
-            self.assertIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a"))
+            self.assertIn(outvoted, self.expect(2, "restore", "a", "--directory", "e", "--address", self.address["c"]))
+            self.assertIn("the members have different data", self.expect(2, "backup", "-o", "copy", "--directory", "a"))
+            self.assertIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a", "--force"))
             vote.truncate(112)  # as after a crash in the first start
         self.assertNotIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a"))
 
@@ -428,6 +430,51 @@ class Recovery(Group):
         for path in "a/vote", "a/snapshots/copy":
             self.assertIn("must not change", self.ask("backup", path, code=2))
             self.assertIn("must not change", self.expect(2, "backup", path, "--directory", "a/log"))
+
+    def test_a_backup_only_replaces_one_of_its_group(self):
+        self.start("a")
+        self.start("b", members=["b"])
+        for name in "ab":
+            self.ask("call", "Add", "x", "1", to=[name])
+            for _ in range(2):
+                self.ask("backup", f"{name}.backup", to=[name])
+        (self.directory / "notes").write_text("mine")
+        before = {name: (self.directory / name).read_bytes() for name in ("notes", "a.backup")}
+        errors = {"notes": "is not a backup", "a.backup": "shares no member with this group"}
+        for name, error in errors.items():
+            self.assertIn(error, self.ask("backup", name, to=["b"], code=2))
+        self.stop("b")
+        for name, error in errors.items():
+            self.assertIn(error, self.expect(2, "backup", name, "--directory", "b"))
+            self.assertEqual((self.directory / name).read_bytes(), before[name])
+        self.expect(0, "backup", "b.backup", "--directory", "b")
+        self.ask("backup", "notes", "--force")
+        self.ask("backup", "notes")
+
+    def test_disputed_data_replaces_no_backup(self):
+        self.members = list("ab")
+        self.start("a")
+        self.start("b", "skewed")
+        self.until_ready()
+        self.ask("backup", "copy")
+        good = (self.directory / "copy").read_bytes()
+        self.ask("call", "Add", "x", "1")
+        self.until_status(lambda status: all(row.get("diverged") for row in status["members"]))
+        self.assertIn("the members have different data, so the new one", self.ask("backup", "copy", code=2))
+        self.assertEqual((self.directory / "copy").read_bytes(), good)
+        self.ask("backup", "new")
+        self.ask("backup", "copy", "--force")
+
+    def test_force_replaces_no_tls_file_of_the_command(self):
+        self.make_certificates("127.0.0.1")
+        before = self.files("tls")
+        (self.directory / "symbolic").symlink_to("tls/client-app.key")
+        (self.directory / "hard").hardlink_to(self.directory / "tls/client-app.key")
+        (self.directory / "a").mkdir()
+        for source in ["--to", self.client["a"]], ["--directory", "a"]:
+            for path in "tls/ca.crt", "tls/client-app.crt", "a/../tls/client-app.key", "symbolic", "hard":
+                self.assertIn("is an input", self.expect(2, "backup", path, "--force", "--identity", "tls/client-app", *source))
+        self.assertEqual(self.files("tls"), before)
 
     def test_a_crash_in_apply(self):
         self.start("a", "tokens")

@@ -1,7 +1,9 @@
 // Disasters: a group is restored from a backup, or its members have different states.
 
+#include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "lab.hpp"
 #include "restoring.hpp"
@@ -39,6 +41,45 @@ TEST_CASE("each restore makes the index jump, but not the count of commands") {
       highest = next_index(lab);
       CHECK(highest == first + 1);
       CHECK(lab.send(Get{"a"}) == "5");
+    }
+  }
+}
+
+TEST_CASE("a later restore gives higher numbers, or refuses unless repeats are allowed") {
+  enum class WrongClock : std::uint8_t { ahead_at_command, ahead_at_restore, behind_now };
+  using enum WrongClock;
+  for (const WrongClock wrong : {ahead_at_command, ahead_at_restore, behind_now}) {
+    CAPTURE(wrong);
+    Lab lab(1);
+    lab.start<Bench>(0);
+    CHECK(lab.send(Add{"a", 5}) == "5");
+    std::string backup = Caller<>(lab).backup().value();
+    if (wrong == ahead_at_restore) lab.world.inject(ClockStep{0, 24h});
+    restore(lab, backup);
+    if (wrong == ahead_at_command) lab.world.inject(ClockStep{0, 24h});
+    lab.start<Bench>(0);
+    std::uint64_t highest = next_index(lab);
+    backup = Caller<>(lab).backup().value();
+    lab.world.inject(ClockStep{0, -24h});
+    for (const bool keeps_numbering : {false, true}) {
+      CHECK(try_restore(lab, backup, {.keeps_numbering = keeps_numbering})
+                .ends_with("restore anyway with --allow-repeated-numbers"));
+    }
+    const auto check_higher_index = [&] {
+      lab.start<Bench>(0);
+      const std::uint64_t index = next_index(lab);
+      CHECK(index > std::exchange(highest, index));
+      CHECK(lab.send(Get{"a"}) == "5");
+    };
+    // The flag gives the best numbers that the backup allows.
+    for (int round = 0; round < (wrong == ahead_at_command ? 2 : 1); ++round) {
+      CHECK(try_restore(lab, backup, {.allows_repeats = true}) == "");
+      check_higher_index();
+    }
+    lab.world.inject(ClockStep{0, 48h});
+    for (int round = 0; round < 2; ++round) {
+      restore(lab, backup);
+      check_higher_index();
     }
   }
 }

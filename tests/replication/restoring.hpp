@@ -14,7 +14,8 @@ namespace piccolo::tally {
 
 template <class M>
 Task<Result<void>> restore_here(Env& env, std::string address, std::string backup,
-                                bool keeps_numbering) {
+                                replication::detail::NumberingOptions numbering,
+                                std::string* complaint) {
   using namespace replication::detail;
   const Result<void> created = co_await env.storage.create_folder("snapshots");
   if (!created) co_return created;
@@ -26,25 +27,33 @@ Task<Result<void>> restore_here(Env& env, std::string address, std::string backu
   State state(std::make_shared<const MachineType>(MachineOf<M>::type()));
   std::uint64_t last_index = 0;
   Task<std::string> restoring =
-      restore_backup(env, "Tally", address, keeps_numbering, &state, &last_index);
-  const std::string complaint = co_await std::move(restoring);
-  CHECK(complaint == "");
+      restore_backup(env, "Tally", address, numbering, &state, &last_index);
+  *complaint = co_await std::move(restoring);
   co_return Result<void>();
 }
 
-// Leaves n1 stopped, as the only member of a new group.
+// Leaves n1 stopped. Returns why the backup is refused, or an empty string.
 template <class M = Bench>
-void restore(Lab& lab, const std::string& backup, bool keeps_numbering = false) {
+std::string try_restore(Lab& lab, const std::string& backup,
+                        replication::detail::NumberingOptions numbering = {}) {
+  std::string complaint;
   lab.wipe(0);
   Lab::Node& first = lab.nodes[0];
   first.options.members = {first.options.address};
   first.run = [&](Env& env, Lab::Node& node) {
-    return restore_here<M>(env, node.options.address.to_string(), backup, keeps_numbering);
+    return restore_here<M>(env, node.options.address.to_string(), backup, numbering, &complaint);
   };
   lab.world.start(0);
   lab.pass(1s);
   REQUIRE(!lab.world.running(0));
   REQUIRE(words(first.outcome) == "done");
+  return complaint;
+}
+
+// Leaves n1 stopped, as the only member of a new group.
+template <class M = Bench>
+void restore(Lab& lab, const std::string& backup, bool keeps_numbering = false) {
+  CHECK(try_restore<M>(lab, backup, {.keeps_numbering = keeps_numbering}) == "");
 }
 
 }  // namespace piccolo::tally

@@ -1,6 +1,7 @@
 // The program of the tests with real processes:
 //
 //   tally_node 1|2 COMMAND...            `run_main` of that version of `Tally`
+//   tally_node skewed COMMAND...         `run_main` of a `Tally` that diverges from the others
 //   tally_node tokens COMMAND...         `run_main` of another application, `Tokens`
 //   tally_node load HOST:PORT...         checks that each command takes effect once
 //   tally_node crowd COUNT HOST:PORT...  keeps that many clients connected
@@ -22,6 +23,12 @@ namespace piccolo::tally {
 namespace {
 
 using namespace std::chrono_literals;
+
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): the library calls it statically
+struct Skewed : Tally {
+  std::int64_t apply(const Add& add) { return counts[add.key] += add.amount + 1; }
+};
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
 struct Take {
   static constexpr std::string_view name = "Take";
@@ -137,6 +144,7 @@ int main(int argc, char** argv) try {
   words[1] = words[0];
   if (mode == "1") return replication::run_main<tally::Tally>(argc - 1, argv + 1);
   if (mode == "2") return replication::run_main<tally::Tally2>(argc - 1, argv + 1);
+  if (mode == "skewed") return replication::run_main<tally::Skewed>(argc - 1, argv + 1);
   if (mode == "tokens") return replication::run_main<tally::Tokens>(argc - 1, argv + 1);
   const int count = mode == "crowd" ? std::stoi(words[2]) : 0;
   std::vector<HostPort> members;

@@ -262,7 +262,8 @@ TEST_CASE("fencing numbers: an empty store begins at the clock, and a restore pa
   const std::uint64_t last = some_wall_ms * 1000 + 1;
   CHECK(first.revision() == last);
 
-  const auto restored_at = [&first](std::int64_t wall_ms) {
+  std::string complaint;
+  const auto restored_at = [&first, &complaint](std::int64_t wall_ms) {
     Keyspace restored;
     RevisionJump jump;
     first.begin_snapshot();
@@ -271,10 +272,21 @@ TEST_CASE("fencing numbers: an empty store begins at the clock, and a restore pa
       REQUIRE(restored.restore(slice));
     }
     REQUIRE(restored.restore(jump.slice(wall_ms)));
+    complaint = jump.complaint_about_clock(wall_ms);
     return restored.revision();
   };
   CHECK(restored_at(some_wall_ms + 10'000) == (some_wall_ms + 10'000) * 1000);
-  CHECK(restored_at(some_wall_ms + 1) == last + (std::uint64_t{1} << 32U));  // behind the backup
+  CHECK(complaint == "");
+  CHECK(restored_at(some_wall_ms + 1) == (some_wall_ms + 1) * 1000);  // a little behind the backup
+  CHECK(complaint == "");
+  CHECK(restored_at(some_wall_ms) == last + (std::uint64_t{1} << 32U));  // behind its numbers
+  CHECK(complaint.contains("--allow-repeated-numbers"));
+
+  first.apply({.wall_ms = some_wall_ms + 86'400'000});  // a clock that is a day ahead
+  for (const std::int64_t wall_ms : {some_wall_ms + 20'000, some_wall_ms + 30'000}) {
+    CHECK(restored_at(wall_ms) == static_cast<std::uint64_t>(wall_ms) * 1000);
+    CHECK(complaint.contains("--allow-repeated-numbers"));
+  }
 }
 
 TEST_CASE("watch: no change is missed, and others' changes rarely count") {

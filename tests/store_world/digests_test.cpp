@@ -60,7 +60,7 @@ TEST_CASE("digests: a member with other data is reported, and does not lead") {
     CHECK(reports_difference(store, 2, good));
     CHECK_FALSE(reports_difference(store, good, 1 - good));
     CHECK_FALSE(is_outvoted(store, good));
-    CHECK(store.ask(good, {"INFO"}).contains("\r\ndata:differs\r\n"));
+    CHECK(store.ask(good, {"INFO"}).contains("\r\ndata:differs\r\ndisputed:0\r\n"));
   }
   CHECK(is_outvoted(store, 2));
   CHECK(store.ask(2, {"INFO"}).contains("\r\ndata:outvoted\r\n"));
@@ -88,6 +88,7 @@ TEST_CASE("digests: without a majority for any data, all members report it and g
   store.run_for(3s);
   for (HostId node = 0; node < 3; ++node) CHECK(reports_difference(store, node, (node + 1) % 3));
   CHECK_FALSE(is_outvoted(store, 0));
+  CHECK(store.ask(0, {"INFO"}).contains("\r\ndisputed:1\r\n"));
   CHECK(store.ask(1, {"GET", "color"}) == "green");
   REQUIRE(store.ask(1, {"SET", "color", "red"}) == "OK");
   store.run_for(2s);

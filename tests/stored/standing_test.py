@@ -32,6 +32,11 @@ class StandingTest(unittest.TestCase):
         self.store.wait_until("n1 has a verdict on its data", has_verdict)
         return verdicts[-1]
 
+    def forget_verdict_on_n1(self):
+        with open(self.store.root / "n1/vote", "r+b") as vote:
+            vote.seek(STANDING_OFFSET)
+            vote.write(bytes(STANDING_BYTES))
+
     def start_all(self):
         for member in MEMBERS:
             self.store.start(member, MEMBERS)
@@ -54,14 +59,38 @@ class StandingTest(unittest.TestCase):
         self.assertNotIn("Repairing", self.store.logs())
 
     def test_the_copy_stays_unconfirmed(self):
-        with open(self.store.root / "n1/vote", "r+b") as vote:
-            vote.seek(STANDING_OFFSET)
-            vote.write(bytes(STANDING_BYTES))
+        self.forget_verdict_on_n1()
         self.start_all()
         self.assertEqual(self.first_verdict_on_n1(), "differs")
         self.store.wait_until_settled()
         self.assertEqual(info(1)["data"], "differs")
         self.assertEqual((self.store.root / "n2/vote").read_bytes()[STANDING_OFFSET:][:STANDING_BYTES].strip(), b"data: copy")
+
+    def test_disputed_data_replaces_no_backup(self):
+        backup = self.store.root / "backup"
+        before = backup.read_bytes()
+        with self.assertRaisesRegex(AssertionError, "exit code 2.* the members have different data"):
+            self.store.run("backup", "-o", "backup", "--directory", "n1")
+        self.forget_verdict_on_n1()
+        self.start_all()
+        self.store.wait_until("all members know of the dispute", lambda: all(info(n).get("data") == "differs" for n in MEMBERS))
+        with self.assertRaisesRegex(AssertionError, "exit code 2.* the members have different data"):
+            self.store.administer(0, "backup", "-o", "backup")
+        self.assertEqual(backup.read_bytes(), before)
+        self.store.administer(0, "backup", "-o", "new.backup")
+        self.store.administer(0, "backup", "--force", "-o", "backup")
+        self.assertNotEqual(backup.read_bytes(), before)
+
+    def test_an_outvoted_member_does_not_keep_a_backup_from_being_replaced(self):
+        self.start_all()
+        self.store.wait_until("the others know of the verdict",
+                              lambda: all([info(n).get(field) for field in ("data", "disputed")] == ["differs", "0"] for n in (0, 2)))
+        self.store.stop(1)
+        self.store.administer(0, "backup", "-o", "backup")
+
+    def test_an_outvoted_member_is_not_restored(self):
+        with self.assertRaisesRegex(AssertionError, "exit code 2.* has differed from that of the majority"):
+            self.store.run("restore", "n1", "-c", self.store.configure(3, [3]))
 
     def test_the_backup(self):
         self.store.run("restore", "backup", "-c", self.store.configure(3, [3]))

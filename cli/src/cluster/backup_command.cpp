@@ -12,7 +12,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -21,10 +20,10 @@
 #include "cluster/store_access.hpp"
 #include "cluster/survivor.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/consensus/detail/backup_guard.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/os/file_replacement.hpp"
 #include "piccolo/sim/detail/args.hpp"
-#include "piccolo/sim/detail/output_path.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 
@@ -68,7 +67,10 @@ std::unique_ptr<os::FileReplacement> create_backup(const std::string& path) {
 
 class NewFile {
  public:
-  explicit NewFile(std::string path) : path_(std::move(path)) { begin(); }
+  NewFile(std::string path, consensus::BackupGuard::Options options)
+      : path_(std::move(path)), guard_(path_, std::move(options)) {
+    begin();
+  }
 
   // Drops what it has.
   void begin() {
@@ -78,23 +80,48 @@ class NewFile {
     if (file_->is_direct()) refuse_special_file(path_);
   }
 
-  // An empty part completes the file. Returns the problem, or an empty text.
+  // These two return the problem, or an empty text.
   std::string add(const std::string& part) {
+    if (size_ == 0) guard_.begin(part);
     size_ += part.size();
+    return problem_of([&] { file_->write(part); });
+  }
+  // Throws `consensus::BadPath` if the old file must stay.
+  std::string commit() {
+    guard_.require_replaceable(is_disputed_);
+    return problem_of([this] { file_->commit(); });
+  }
+
+  std::uint64_t size() const noexcept { return size_; }
+  bool is_disputed() const noexcept { return is_disputed_; }
+  void set_disputed(bool is_disputed) noexcept { is_disputed_ = is_disputed; }
+
+ private:
+  static std::string problem_of(const std::function<void()>& write) {
     try {
-      part.empty() ? file_->commit() : file_->write(part);
+      write();
       return {};
     } catch (const std::system_error& error) {
       return fmt::format("cannot write the file: {}", error_name(error.code()));
     }
   }
-  std::uint64_t size() const noexcept { return size_; }
 
- private:
   const std::string path_;
+  consensus::BackupGuard guard_;
   std::unique_ptr<os::FileReplacement> file_;
   std::uint64_t size_ = 0;
+  bool is_disputed_ = false;
 };
+
+// A leader of 0.7.0 only says that its data differs. That is settled if another member is outvoted.
+bool has_disputed_data(const NodeInfo& leader, const std::vector<StatusRow>& rows) {
+  const auto is_outvoted = [](const StatusRow& row) {
+    return row.info && row.info->data == "outvoted";
+  };
+  return leader.data == "outvoted" ||
+         leader.is_disputed.value_or(leader.data == "differs" &&
+                                     std::ranges::none_of(rows, is_outvoted));
+}
 
 // Gives the problem, or an empty text. Returns whether a failover may have caused it.
 Task<bool> fetch_once(Env& env, StoreAccess* access, NewFile* file, std::string* problem) {
@@ -113,15 +140,7 @@ Task<bool> fetch_once(Env& env, StoreAccess* access, NewFile* file, std::string*
         "remaining node and use --directory";
     co_return false;
   }
-  const auto is_outvoted = [](const StatusRow& row) {
-    return row.info && row.info->data == "outvoted";
-  };
-  if (leader->info->data == "outvoted" ||
-      (leader->info->data == "differs" && std::ranges::none_of(rows, is_outvoted))) {
-    fmt::print(stderr,
-               "piccolo backup: warning: the members have different data, so this backup may "
-               "hold the wrong data; see `piccolo status`\n");
-  }
+  file->set_disputed(has_disputed_data(*leader->info, rows));
   const HostPort at = *leader->clients;
   const std::function<bool(ReplyValue)> use = [file, problem](const ReplyValue& part) {
     *problem = part.type == ReplyValue::Type::bulk ? file->add(part.text) : printable(part.text);
@@ -151,6 +170,7 @@ Task<void> fetch(Env& env, StoreAccess* access, NewFile* file, std::string* prob
 // Returns the problem, or an empty text.
 std::string save_survivor(const std::string& directory, const std::string& path, NewFile& file) {
   const auto survivor = back_up_survivor(directory, path + ".copy-");
+  file.set_disputed(survivor->is_outvoted());
   std::ifstream from(survivor->file(), std::ios::binary);
   for (std::string part(std::size_t{1} << 20U, ' '); !part.empty();) {
     from.read(part.data(), std::ssize(part));
@@ -158,36 +178,43 @@ std::string save_survivor(const std::string& directory, const std::string& path,
     part.resize(static_cast<std::size_t>(from.gcount()));
     if (std::string problem = file.add(part); !problem.empty()) return problem;
   }
-  fmt::print("{}", survivor->report());
-  return {};
+  std::string problem = file.commit();
+  if (problem.empty()) fmt::print("{}", survivor->report());
+  return problem;
 }
 
-void refuse_settings_file(const BackupOptions& options) {
-  const StoreOptions& given = options.store;
-  std::string origin;
-  // The backup of a stopped member must work with a broken configuration.
-  const TlsConfig tls =
-      options.directory ? TlsConfig() : load_config(given.config_file, origin).store.tls;
-  for (const std::string& input :
-       {given.config_file.value_or(default_config_file), given.password_file.value_or(""),
-        given.authority.value_or(""), given.certificate.value_or(""), given.key.value_or(""),
-        tls.authority, tls.certificate, tls.key}) {
-    for (const std::string& path : {options.file, options.file + ".part"})
-      piccolo::detail::OutputPath{"--output", path}.must_not_replace(input);
+// Returns the problem, or an empty text.
+std::string save_running_store(const StoreOptions& options, NewFile& file) {
+  StoreAccess access = store_access(options);
+  std::string problem;
+  run_client([&](Env& env) { return fetch(env, &access, &file, &problem); });
+  if (problem.empty()) problem = file.commit();
+  if (problem.empty() && file.is_disputed()) {
+    fmt::print(stderr,
+               "piccolo backup: warning: the members have different data, so this backup may "
+               "hold the wrong data; see `piccolo status`\n");
   }
+  return problem;
 }
 
-// An empty file, as from `mktemp`, has nothing to lose.
-void refuse_other_file(const std::string& path) {
-  constexpr std::string_view beginning = "piccolo snap ";
-  std::error_code ignored;
-  if (!fs::is_regular_file(path, ignored) || fs::is_empty(path, ignored)) return;
-  std::string text(beginning.size(), '\0');
-  std::ifstream(path, std::ios::binary).read(text.data(), std::ssize(text));
-  if (text == beginning) return;
-  throw sim::UsageError(fmt::format(
-      "--output: {} exists and is not a backup; use another name, or --force to replace it",
-      one_line(path)));
+std::vector<std::string> settings_files_of(const BackupOptions& options) {
+  const StoreOptions& given = options.store;
+  TlsConfig tls;
+  try {
+    std::string origin;
+    tls = load_config(given.config_file, origin).store.tls;
+  } catch (const sim::UsageError&) {
+    // The backup of a stopped member must work with a broken configuration.
+    if (!options.directory) throw;
+  }
+  return {given.config_file.value_or(default_config_file),
+          given.password_file.value_or(""),
+          given.authority.value_or(""),
+          given.certificate.value_or(""),
+          given.key.value_or(""),
+          tls.authority,
+          tls.certificate,
+          tls.key};
 }
 
 // Without --output, the first word is the file, as for a replicated service.
@@ -211,16 +238,10 @@ int run_backup_command(const BackupOptions& given) {
   if (options.directory)
     consensus::require_outside(options.file, *options.directory, "--output", consensus::Terms());
   consensus::require_outside_of_members(options.file, "--output");
-  refuse_settings_file(options);
-  if (!options.force) refuse_other_file(options.file);
-  NewFile file(options.file);
-  std::string problem;
-  if (options.directory) {
-    problem = save_survivor(*options.directory, options.file, file);
-  } else {
-    StoreAccess access = store_access(options.store);
-    run_client([&](Env& env) { return fetch(env, &access, &file, &problem); });
-  }
+  NewFile file(options.file, {.is_forced = options.force, .inputs = settings_files_of(options)});
+  const std::string problem = options.directory
+                                  ? save_survivor(*options.directory, options.file, file)
+                                  : save_running_store(options.store, file);
   if (problem.empty()) {
     fmt::print("{}: {} bytes\n", options.file, file.size());
     return sim::exit_passed;
@@ -234,10 +255,13 @@ int run_backup_command(const BackupOptions& given) {
 void add_backup_command(args::Command& app, int& exit_code) {
   args::Command* const command = app.add_subcommand("backup", "Back up a running store to a file");
   const auto options = std::make_shared<BackupOptions>();
-  command->add_option("-o,--output", options->file, "Backup file; an earlier backup is replaced")
+  command
+      ->add_option("-o,--output", options->file,
+                   "Backup file; an earlier backup of this store is replaced")
       ->type_name("FILE")
       ->default_str("the first argument");
-  command->add_flag("--force", options->force, "Also replace a file that is not a backup");
+  command->add_flag("--force", options->force,
+                    "Also replace any other file, or a backup with disputed data");
   add_store_options(*command, options->store, true);
   command
       ->add_option("--directory", options->directory,

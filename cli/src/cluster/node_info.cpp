@@ -88,6 +88,7 @@ std::optional<NodeInfo> parse_info(std::string_view text) {
     if (name == "leader") info.leader = value;
     if (name == "disk") info.disk = value;
     if (name == "data") info.data = value;
+    if (name == "disputed") info.is_disputed = value == "1";
     if (name == "repairing") info.is_repairing = value == "1";
     if (name == "term") read(value, info.term);
     if (name == "commit_index") read(value, info.commit_index);

@@ -32,6 +32,8 @@ struct NodeInfo {
   std::string leader;
   std::string disk;
   std::string data;  // "ok", "differs" or "outvoted"; empty: the node does not compare it
+  // Whether it is unknown which of the differing members is right. 0.7.0 does not say.
+  std::optional<bool> is_disputed;
   bool is_repairing = false;
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;

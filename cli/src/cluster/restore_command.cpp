@@ -26,16 +26,33 @@ namespace fs = std::filesystem;
 struct RestoreOptions {
   std::string file;
   NodeOptions node;
+  bool allows_repeats = false;
 };
 
-Task<void> restore(Env& env, std::string address, Result<void>* outcome) {
-  store::ServerFiles files(env);
-  const auto done = co_await files.restore(std::move(address));
-  *outcome = done;
+std::string explain(const std::error_code& why) {
+  if (why == Errc::damaged_data) {
+    return "is not a backup, or is damaged or incomplete; use a file written by `piccolo backup`";
+  }
+  if (why == Errc::unknown_version) {
+    return "was written by a newer version of Piccolo; use that version, or a newer one";
+  }
+  return fmt::format("cannot be restored: {}", error_name(why));
 }
 
-Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
-                          const std::string& address, std::string& report) {
+Task<void> restore(Env& env, std::string address, bool allows_repeats, std::string* complaint) {
+  store::ServerFiles files(env);
+  if (!allows_repeats) {
+    const Result<std::string> checked = co_await files.check_clock_for_restore();
+    *complaint = checked ? *checked : explain(checked.error());
+    if (!complaint->empty()) co_return;
+  }
+  const auto done = co_await files.restore(std::move(address));
+  if (!done) *complaint = explain(done.error());
+}
+
+// Returns why the backup was not restored, or an empty text.
+std::string restore_into(const fs::path& folder, const RestoreOptions& options,
+                         const std::string& address, std::string& report) {
   RealOptions real;
   real.log_level = LogLevel::off;
   real.handle_signals = false;
@@ -49,6 +66,7 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
   std::unique_ptr<consensus::SurvivorBackup> survivor;
   if (fs::is_directory(options.file)) {
     survivor = back_up_survivor(options.file, (folder / "copy-").string());
+    survivor->require_not_outvoted();
     report = survivor->report();
   }
   const fs::path copy = folder / store::ServerFiles::backup_path;
@@ -57,25 +75,18 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
   if (!error) fs::copy_file(survivor ? survivor->file() : fs::path(options.file), copy, error);
   survivor.reset();
   if (!error) fs::permissions(copy, fs::perms::owner_read | fs::perms::owner_write, error);
-  Result<void> outcome;
-  if (error) outcome = failure(error);
-  if (outcome) {
-    world.start(0, [&](Env& env) { return restore(env, address, &outcome); });
+  std::string complaint = error ? explain(error) : "";
+  if (complaint.empty()) {
+    world.start(
+        0, [&](Env& env) { return restore(env, address, options.allows_repeats, &complaint); });
     world.run();
   }
-  if (outcome) outcome = consensus::give_to_owner(folder);
-  if (!outcome) consensus::remove_content(folder);
-  return outcome;
-}
-
-std::string explain(const std::error_code& why) {
-  if (why == Errc::damaged_data) {
-    return "is not a backup, or is damaged or incomplete; use a file written by `piccolo backup`";
+  if (complaint.empty()) {
+    const Result<void> given = consensus::give_to_owner(folder);
+    if (!given) complaint = explain(given.error());
   }
-  if (why == Errc::unknown_version) {
-    return "was written by a newer version of Piccolo; use that version, or a newer one";
-  }
-  return fmt::format("cannot be restored: {}", error_name(why));
+  if (!complaint.empty()) consensus::remove_content(folder);
+  return complaint;
 }
 
 int run_restore_command(const RestoreOptions& options) {
@@ -95,16 +106,16 @@ int run_restore_command(const RestoreOptions& options) {
         "other members cannot connect to {}; give the address of this machine with --bind-host",
         address));
   }
-  Result<void> outcome;
+  std::string complaint;
   std::string report;
   try {
-    outcome = restore_into(folder, options, address.to_string(), report);
+    complaint = restore_into(folder, options, address.to_string(), report);
   } catch (const std::system_error& failed) {
     const bool is_in_use = failed.code() == Errc::folder_in_use;
     throw sim::UsageError(fmt::format("{}; {}name a new directory with --directory", failed.what(),
                                       is_in_use ? "stop the member that uses it, and " : ""));
   }
-  if (!outcome) throw sim::UsageError(fmt::format("{} {}", options.file, explain(outcome.error())));
+  if (!complaint.empty()) throw sim::UsageError(fmt::format("{} {}", options.file, complaint));
   fmt::print("{}", report);
   fmt::print(
       "`{}` now holds a new store with one member, {}. Start it with this directory, then add "
@@ -139,6 +150,8 @@ void add_restore_command(args::Command& app, int& exit_code) {
       "PORT")
       ->default_str("19919")
       ->check(check_port);
+  command->add_flag("--allow-repeated-numbers", options->allows_repeats,
+                    "Restore even if the clock cannot ensure new fencing numbers");
   command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback(

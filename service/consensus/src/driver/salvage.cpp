@@ -44,10 +44,22 @@ Result<void> apply_remains(const raft::Stored& stored, Salvager& machine, std::s
   return {};
 }
 
-// Without members: a restore sets them.
-Task<Result<void>> write_remains(ServerFiles* files, Salvager* machine, raft::Position last) {
-  raft::Snapshot snapshot;
-  snapshot.last_included = last;
+// A restore replaces the members. They only show which group the backup belongs to.
+raft::Snapshot snapshot_after(const raft::Stored& stored) {
+  raft::Snapshot snapshot{stored.log.last(), stored.snapshot.configuration};
+  for (raft::Index index = stored.log.last_index(); index > stored.snapshot.last_included.index;
+       --index) {
+    const raft::Entry& entry = stored.log[index];
+    if (entry.kind != raft::Entry::Kind::configuration) continue;
+    snapshot.configuration = raft::configuration_from(*entry.data).value_or(raft::Configuration());
+    break;
+  }
+  return snapshot;
+}
+
+Task<Result<void>> write_remains(ServerFiles* files, Salvager* machine,
+                                 const raft::Stored* stored) {
+  raft::Snapshot snapshot = snapshot_after(*stored);
   SnapshotWriter writer(*files, std::move(snapshot));
   machine->begin_snapshot();
   for (std::string slice; machine->next_slice(slice); slice.clear()) {
@@ -70,7 +82,7 @@ Task<Result<void>> salvage(Env& env, std::string application, Salvager* machine,
   if (result->last.index == 0) co_return failure(std::errc::no_message_available);
   Result<void> done = co_await load_remains(&files, machine, &result->problem);
   if (done) done = apply_remains(*stored, *machine, result->problem);
-  if (done) done = co_await write_remains(&files, machine, result->last);
+  if (done) done = co_await write_remains(&files, machine, &*stored);
   result->path = store::snapshot_path(result->last.index);
   co_return done;
 }

@@ -151,6 +151,18 @@ Task<Result<void>> SnapshotWriter::result(Result<void> done) {
 
 // ---- reading ----
 
+std::optional<raft::Snapshot> snapshot_at_beginning(std::span<const std::byte> file) {
+  SliceHeader header;
+  constexpr std::size_t begin = snapshot_format.size() + sizeof(SliceHeader);
+  if (file.size() < begin) return std::nullopt;
+  std::memcpy(&header, &file[snapshot_format.size()], sizeof header);
+  if (header.size > file.size() - begin) return std::nullopt;
+  const std::span<const std::byte> description = file.subspan(begin, header.size);
+  if (!std::ranges::equal(framed(description, 0), file.first(begin + header.size)))
+    return std::nullopt;
+  return snapshot_from(description);
+}
+
 SnapshotReader::SnapshotReader(File file, std::string path, std::uint64_t size) noexcept
     : file_(std::move(file)), path_(std::move(path)), size_(size) {}
 

@@ -113,16 +113,16 @@ SurvivorBackup::Scratch::~Scratch() {
 
 SurvivorBackup::SurvivorBackup(const fs::path& directory, const std::string& scratch_prefix,
                                const Terms& terms, const Salvage& salvage)
-    : scratch_(scratch_prefix) {
+    : scratch_(scratch_prefix), name_(one_line(directory.string())) {
   copy_stopped_member(directory, scratch_.path);
   Remains remains;
   const Result<std::string> data = salvage(scratch_.path, remains);
-  const std::string name = one_line(directory.string());
   if (!data) {
-    throw BadPath(fmt::format("`{}`: {}", name,
+    throw BadPath(fmt::format("`{}`: {}", name_,
                               one_line(explain_salvage(data.error(), remains, directory, terms))));
   }
   file_ = fs::path(scratch_.path) / remains.path;
+  is_outvoted_ = remains.is_outvoted;
   const auto capital = static_cast<char>(std::toupper(terms.changes.front()));
   report_ = fmt::format(
       "`{}` has {}, as of entry {} of term {}.\n"
@@ -130,7 +130,7 @@ SurvivorBackup::SurvivorBackup(const fs::path& directory, const std::string& scr
       "ones are included, even if they were not.\n"
       "If several members are left, use the one with the highest term, and then the highest "
       "entry.\n",
-      name, *data, remains.last.index, remains.last.term, capital, terms.changes.substr(1));
+      name_, *data, remains.last.index, remains.last.term, capital, terms.changes.substr(1));
   if (remains.is_outvoted) {
     report_ +=
         "Warning: this member's data has differed from that of the majority. Use the directory of "
@@ -139,6 +139,15 @@ SurvivorBackup::SurvivorBackup(const fs::path& directory, const std::string& scr
   if (remains.problem.empty()) return;
   report_ += fmt::format("The log is damaged, and all later {} are lost ({}).\n", terms.changes,
                          remains.problem);
+}
+
+void SurvivorBackup::require_not_outvoted() const {
+  if (!is_outvoted_) return;
+  throw BadPath(fmt::format(
+      "the data of `{}` has differed from that of the majority; use the directory of another "
+      "member, or a backup. To restore it anyway, write it to a file with `backup --directory`, "
+      "and restore that file",
+      name_));
 }
 
 void require_outside(const fs::path& target, const fs::path& directory, std::string_view option,

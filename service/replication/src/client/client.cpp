@@ -26,7 +26,8 @@ class ClientBase::Impl {
                                   Duration timeout);
   Task<Result<void>> administer(Administer::Action action, std::string address, Duration timeout);
   Task<Result<Status>> status_of_leader(Duration timeout);
-  Task<Result<void>> backup(std::function<void(std::string_view)> write, Duration timeout);
+  Task<Result<void>> backup(std::function<void(std::string_view)> write, Duration timeout,
+                            bool* is_disputed);
 
   detail::Router router;
   detail::Proposer proposer;
@@ -119,13 +120,13 @@ Task<Result<Status>> ClientBase::Impl::status_of_leader(Duration timeout) {
 }
 
 Task<Result<void>> ClientBase::Impl::backup(std::function<void(std::string_view)> write,
-                                            Duration timeout) {
+                                            Duration timeout, bool* is_disputed) {
   const TimePoint end = saturating_add(env_.clock.now(), timeout);
   detail::Backup request{application_};
   for (;;) {
     const Result<std::string> found = co_await find_leader(end);
     if (!found) co_return failure(found.error());
-    const Result<bool> is_complete = co_await router.try_backup(&request, write, end);
+    const Result<bool> is_complete = co_await router.try_backup(&request, write, end, is_disputed);
     if (!is_complete) co_return failure(is_complete.error());
     if (*is_complete) co_return Result<void>();
     const Result<void> slept = co_await env_.clock.sleep_for(std::chrono::milliseconds(20));
@@ -177,8 +178,8 @@ Task<Result<Status>> ClientBase::status_of_leader(SaturatedDuration timeout) {
 }
 
 Task<Result<void>> ClientBase::backup(std::function<void(std::string_view)> write,
-                                      SaturatedDuration timeout) {
-  return tasks_.own(impl_->backup(std::move(write), timeout));
+                                      SaturatedDuration timeout, bool* is_disputed) {
+  return tasks_.own(impl_->backup(std::move(write), timeout, is_disputed));
 }
 
 Task<Result<std::string>> ClientBase::submit_encoded(

@@ -227,7 +227,7 @@ Task<Result<Status>> Router::status(HostPort member, Duration timeout) {
 
 Task<Result<bool>> Router::try_backup(Backup* request,
                                       const std::function<void(std::string_view)>& write,
-                                      TimePoint end) {
+                                      TimePoint end, bool* is_disputed) {
   request->sender = {client_protocol, group_};
   const Counted backup(members_[leader_].backups);
   rpc::ClientStream stream(members_[leader_].peer, *request,
@@ -237,6 +237,7 @@ Task<Result<bool>> Router::try_backup(Backup* request,
   const bool is_lost = !part && (part.error() == std::errc::connection_reset ||
                                  !rpc::may_have_been_executed(part.error()));
   if (is_lost || (part && part->kind != Answer::Kind::done)) co_return false;
+  if (part && is_disputed != nullptr) *is_disputed = !part->warning.empty();
   if (part && !part->warning.empty())
     env_.log.warn("The leader says that {}", one_line(part->warning));
   while (part) {

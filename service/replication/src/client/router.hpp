@@ -46,7 +46,7 @@ class Router {
   const HostPort& leader() const noexcept { return members_[leader_].address; }
   // Asks that member. Returns false if it has sent nothing, and another attempt may succeed.
   Task<Result<bool>> try_backup(Backup* request, const std::function<void(std::string_view)>& write,
-                                TimePoint end);
+                                TimePoint end, bool* is_disputed);
 
   // Rises when the client moves on to another group.
   std::uint64_t era() const noexcept { return era_; }

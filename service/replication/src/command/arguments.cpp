@@ -7,6 +7,7 @@
 #include <array>
 #include <cctype>
 #include <charconv>
+#include <filesystem>
 #include <ranges>
 #include <span>
 
@@ -65,6 +66,8 @@ constexpr std::array option_rows{
               "Where the other members reach this one"},
     OptionRow{"keep-numbering", "", for_restore, false, "",
               "Keep the backup's format, and repeat the indexes that were given out after it"},
+    OptionRow{"allow-repeated-numbers", "", for_restore, false, "",
+              "Restore even if the clock cannot ensure new indexes and fencing numbers"},
     OptionRow{"client-port", "PORT", for_serve, true, "",
               "Where clients connect, on the same host"},
     OptionRow{"members", "HOST:PORT,...", for_serve, true, "", "The --address of each member"},
@@ -73,6 +76,9 @@ constexpr std::array option_rows{
     OptionRow{"metrics", "IP:PORT", for_serve, false, "",
               "Serve /metrics, /livez and /readyz here"},
     OptionRow{"output", "FILE", for_backup, true, "", "The backup file; -o is the same"},
+    OptionRow{"force", "", for_backup, false, "",
+              "Replace the file even if it is not an earlier backup of this group, or if the data "
+              "is disputed"},
     OptionRow{"to", "HOST:PORT,...", for_clients, true, "",
               "The members' hosts with their client ports"},
     OptionRow{
@@ -255,6 +261,9 @@ void Arguments::check_tls() {
     throw UsageError(
         "TLS needs --identity NAME too, because both sides show a certificate; or give --cert and "
         "--key");
+  if (has("cert"))
+    values_.emplace("cacert",
+                    std::filesystem::path(text("cert")).replace_filename("ca.crt").string());
 }
 
 const std::string& Arguments::text(std::string_view option) const {

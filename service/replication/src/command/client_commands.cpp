@@ -123,13 +123,16 @@ Task<void> ClientCommand::change_members(ClientBase& client) const {
 Task<void> ClientCommand::backup(ClientBase& client) const {
   const std::string& path = arguments_.text("output");
   consensus::require_no_file_of_members(path, "--output");
+  consensus::BackupGuard guard = guard_of_output(arguments_, type_);
   os::FileReplacement file(path, {.mode = 0600});
   std::uint64_t bytes = 0;
   const auto write = [&](std::string_view part) {
+    if (bytes == 0) guard.begin(part);
     file.write(part);
     bytes += part.size();
   };
-  const Result<void> done = co_await client.backup(write, timeout_);
+  bool is_disputed = false;
+  const Result<void> done = co_await client.backup(write, timeout_, &is_disputed);
   if (!done && done.error() == Error::no_leader) {
     throw std::runtime_error(
         fmt::format("`backup` has failed: {}. If the majority is lost for good, stop a remaining "
@@ -138,6 +141,7 @@ Task<void> ClientCommand::backup(ClientBase& client) const {
                     error_name(done.error())));
   }
   if (!done) throw_failure("backup", done.error(), false);
+  if (!file.is_direct()) guard.require_replaceable(is_disputed);
   file.commit();
   fmt::print(file.is_direct() ? stderr : stdout, "wrote {} bytes to {}\n", bytes, path);
 }

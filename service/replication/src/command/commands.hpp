@@ -8,6 +8,7 @@
 #include <functional>
 
 #include "command/arguments.hpp"
+#include "piccolo/consensus/detail/backup_guard.hpp"
 #include "piccolo/core/logger.hpp"
 #include "piccolo/tls/tls.hpp"
 
@@ -35,6 +36,8 @@ int client_command(const Arguments& arguments, const MachineType& type);
 // run_main.cpp
 // Reads the files that --cacert, --cert and --key name. It is null without TLS.
 std::function<tls::Identity()> identity_reader(const Arguments& arguments);
+// For `backup`. Throws `consensus::BadPath` if no backup may replace the file of --output.
+consensus::BackupGuard guard_of_output(const Arguments& arguments, const MachineType& type);
 LogLevel log_level_of(const Arguments& arguments, LogLevel fallback);
 
 }  // namespace piccolo::replication::detail

@@ -55,14 +55,14 @@ consensus::SurvivorBackup::Salvage salvage_of(const MachineType& type, bool hand
 // One run of `restore`.
 struct Restoration {
   Task<void> run(Env& env) {
-    complaint = co_await restore_backup(env, application, address.to_string(), keeps_numbering,
-                                        &state, &last_index);
+    complaint = co_await restore_backup(env, application, address.to_string(), numbering, &state,
+                                        &last_index);
   }
   void print_result(const fs::path& directory) const;
 
   std::string application;
   HostPort address;
-  bool keeps_numbering = false;
+  NumberingOptions numbering;
   State state;
   std::uint64_t last_index = 0;
   std::string complaint = "was not restored, because of a signal";
@@ -71,10 +71,11 @@ struct Restoration {
 void Restoration::print_result(const fs::path& directory) const {
   fmt::print(
       "`{0}` now holds a new group with one member, {1}, and the state after {2} commands. Start "
-      "it with `--members {1}`, and then add the others with `member add`. Do not restore on them "
+      "it with all future members in `--members`, and then add the others with `member add`. Do "
+      "not restore on them "
       "as well, because that would create separate groups\n",
       directory.string(), address, state.commands());
-  if (keeps_numbering) {
+  if (numbering.keeps_numbering) {
     fmt::print(
         "`Context::index` continues after {}, so it repeats the numbers that were given out after "
         "the backup. The group has format {}{}\n",
@@ -116,12 +117,15 @@ int restore_command(const Arguments& arguments, const MachineType& type) {
   std::optional<consensus::SurvivorBackup> survivor;
   if (is_survivor)
     survivor.emplace(source, directory / "copy-", terms_for(type.name), salvage_of(type, false));
+  if (survivor) survivor->require_not_outvoted();
   const std::string report = survivor ? survivor->report() : "";
   const fs::path copy = directory / store::ServerFiles::backup_path;
   fs::create_directory(copy.parent_path(), error);
   if (!error) fs::copy_file(survivor ? survivor->file() : fs::path(source), copy, error);
   survivor.reset();
-  Restoration restoration{std::string(type.name), address, arguments.has("keep-numbering"),
+  const NumberingOptions numbering{.keeps_numbering = arguments.has("keep-numbering"),
+                                   .allows_repeats = arguments.has("allow-repeated-numbers")};
+  Restoration restoration{std::string(type.name), address, numbering,
                           State(std::make_shared<const MachineType>(type))};
   if (error) {
     restoration.complaint = "cannot be copied: " + error.message();
@@ -150,6 +154,7 @@ int backup_directory_command(const Arguments& arguments, const MachineType& type
   const std::string& directory = arguments.text("directory");
   consensus::require_outside(path, directory, "--output", terms_for(type.name));
   consensus::require_outside_of_members(path, "--output");
+  consensus::BackupGuard guard = guard_of_output(arguments, type);
   os::FileReplacement file(path, {.mode = 0600});
   const std::string scratch =
       file.is_direct() ? (fs::temp_directory_path() / "copy-").string() : path + ".copy-";
@@ -160,11 +165,14 @@ int backup_directory_command(const Arguments& arguments, const MachineType& type
   for (std::string part(std::size_t{1} << 20U, ' '); from;) {
     from.read(part.data(), std::ssize(part));
     const auto size = static_cast<std::size_t>(from.gcount());
-    file.write(std::string_view(part).substr(0, size));
+    const std::string_view read = std::string_view(part).substr(0, size);
+    if (bytes == 0) guard.begin(read);
+    file.write(read);
     bytes += size;
   }
   if (!from.eof())
     throw std::runtime_error(fmt::format("cannot read {}", survivor.file().string()));
+  if (!file.is_direct()) guard.require_replaceable(survivor.is_outvoted());
   file.commit();
   fmt::print(file.is_direct() ? stderr : stdout, "{}wrote {} bytes to {}\n", survivor.report(),
              bytes, path);

@@ -6,8 +6,10 @@
 #include <cstdio>
 #include <exception>
 #include <filesystem>
+#include <utility>
 
 #include "command/commands.hpp"
+#include "member/replica.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/consensus/detail/offline.hpp"
 #include "piccolo/net_real/real_world.hpp"
@@ -16,14 +18,17 @@ namespace piccolo::replication::detail {
 
 std::function<tls::Identity()> identity_reader(const Arguments& arguments) {
   if (!arguments.has("cert")) return nullptr;
-  const std::string& certificate = arguments.text("cert");
-  const std::string authority =
-      arguments.has("cacert")
-          ? arguments.text("cacert")
-          : std::filesystem::path(certificate).replace_filename("ca.crt").string();
-  return [authority, certificate, key = arguments.text("key")] {
-    return tls::read_identity(authority, certificate, key);
-  };
+  return [authority = arguments.text("cacert"), certificate = arguments.text("cert"),
+          key = arguments.text("key")] { return tls::read_identity(authority, certificate, key); };
+}
+
+consensus::BackupGuard guard_of_output(const Arguments& arguments, const MachineType& type) {
+  consensus::BackupGuard::Options options{.is_forced = arguments.has("force"),
+                                          .terms = terms_for(type.name)};
+  for (const std::string_view option : {"cacert", "cert", "key"}) {
+    if (arguments.has(option)) options.inputs.push_back(arguments.text(option));
+  }
+  return {arguments.text("output"), std::move(options)};
 }
 
 LogLevel log_level_of(const Arguments& arguments, LogLevel fallback) {

@@ -41,8 +41,9 @@ Task<std::string> check_backup(Env& env, Referee* referee, const std::string* co
   std::string address = "10.0.0.1:7001";
   State state = new_state(*referee);
   std::uint64_t last_index = 0;
+  const NumberingOptions numbering{.allows_repeats = true};  // this world has a clock of its own
   std::string complaint =
-      co_await restore_backup(env, application, std::move(address), false, &state, &last_index);
+      co_await restore_backup(env, application, std::move(address), numbering, &state, &last_index);
   if (!complaint.empty()) co_return complaint;
   const std::size_t needed = std::exchange(*steps, check_watched(state.machine()));
   if (*steps < needed) co_return std::string("lacks a command that was executed before");

@@ -235,8 +235,9 @@ Task<Result<void>> Group::restore_here(Env& env, std::size_t node) {
   const auto type = std::make_shared<const MachineType>(watched_type(referee_, false, node));
   State state(type);
   std::uint64_t last_index = 0;
+  const NumberingOptions numbering{.allows_repeats = true};  // faults can set the clocks wrong
   Task<std::string> restoring =
-      restore_backup(env, std::string(type->name), address(node), false, &state, &last_index);
+      restore_backup(env, std::string(type->name), address(node), numbering, &state, &last_index);
   const std::string complaint = co_await std::move(restoring);
   const Fiber* const fiber = co_await this_fiber();
   if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);

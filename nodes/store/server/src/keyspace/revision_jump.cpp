@@ -31,8 +31,7 @@ void RevisionJump::read(std::string_view slice) noexcept {
 std::string RevisionJump::slice(std::int64_t wall_ms) const {
   const std::uint64_t now = consensus::fence_at(wall_ms);
   Record record{Record::Kind::revision_jump, {now}};
-  if (counters_.lowest_fence > 1 &&
-      consensus::can_follow_clock(counters_.revision, counters_.wall_ms, wall_ms)) {
+  if (counters_.lowest_fence > 1 && consensus::can_follow_clock(counters_.revision, wall_ms)) {
     Counters next = counters_;
     next.revision = next.lowest_fence = now;
     record = record_of(next);
@@ -41,6 +40,10 @@ std::string RevisionJump::slice(std::int64_t wall_ms) const {
   append_record(slice, record);
   seal_slice(slice, 0);
   return slice;
+}
+
+std::string RevisionJump::complaint_about_clock(std::int64_t wall_ms) const {
+  return consensus::complaint_about_clock(counters_.revision, counters_.wall_ms, wall_ms);
 }
 
 }  // namespace piccolo::store

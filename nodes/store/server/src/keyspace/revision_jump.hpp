@@ -22,6 +22,8 @@ class RevisionJump {
   void read(std::string_view slice) noexcept;
   // `wall_ms`: the present time since 1970.
   std::string slice(std::int64_t wall_ms) const;
+  // Returns why the numbers after that slice could repeat, or an empty string.
+  std::string complaint_about_clock(std::int64_t wall_ms) const;
 
  private:
   Counters counters_;

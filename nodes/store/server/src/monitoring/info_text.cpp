@@ -59,6 +59,7 @@ void write_consensus(const NodeStatus& status, InfoWriter& info) {
   info.field("newest_data_version", status.newest_data_version);
   const char* const data = status.data_differs ? "differs" : "ok";
   info.field("data", status.is_outvoted ? "outvoted" : data);
+  info.field("disputed", status.is_disputed ? 1 : 0);
   info.field("repairing", status.is_repairing ? 1 : 0);
   info.field("revision", status.revision);
   info.field("leader_changes", status.leader_changes);

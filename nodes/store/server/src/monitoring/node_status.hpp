@@ -50,6 +50,7 @@ struct NodeStatus {
   bool is_behind = false;                 // see `Health::is_behind`
   bool is_repairing = false;
   bool data_differs = false;  // from that of another member
+  bool is_disputed = false;   // it is unknown which of the two is right
   bool is_outvoted = false;   // a majority agrees on other data
   std::uint64_t keys = 0;
   std::uint64_t keys_with_deadline = 0;

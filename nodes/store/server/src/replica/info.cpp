@@ -49,6 +49,7 @@ NodeStatus Replica::status() const {
   status.newest_data_version = known_version_;
   status.is_repairing = driver_.files().is_repairing();
   status.data_differs = driver_.digests().differs();
+  status.is_disputed = driver_.digests().is_disputed();
   status.is_outvoted = driver_.digests().is_outvoted();
   status.keys = data_.keyspace.size();
   status.keys_with_deadline = data_.keyspace.keys_with_deadline();

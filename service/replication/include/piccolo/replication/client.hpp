@@ -93,7 +93,8 @@ class ClientBase {
   // After a timeout, the leader may still carry it out.
   //
   // The new member must be running with an empty directory. It gets the state first, and then
-  // votes.
+  // votes. If some member's `MemberOptions::members` would become too short, the addition fails
+  // with `second_group`, and the client's log names that member.
   Task<Result<void>> add_member(const HostPort& address,
                                 SaturatedDuration timeout = std::chrono::minutes(1));
   Task<Result<void>> remove_member(const HostPort& address,
@@ -108,9 +109,10 @@ class ClientBase {
 
   // Passes a backup to `write`, part by part. It contains every command that was acknowledged
   // before this call. If the transfer breaks off, it fails like `rpc::ClientStream::receive`. After
-  // an error, the parts so far are useless. The log has a warning if the members have diverged.
+  // an error, the parts so far are useless. If the members have diverged and it is unknown which
+  // one is right, the log has a warning, and `*is_disputed` becomes true.
   Task<Result<void>> backup(std::function<void(std::string_view part)> write,
-                            SaturatedDuration timeout);
+                            SaturatedDuration timeout, bool* is_disputed = nullptr);
 
   // The functions of `Client` for a request that is encoded already.
   Task<Result<std::string>> submit_encoded(std::shared_ptr<detail::ProposalState> proposal,

@@ -64,8 +64,8 @@ class Leader {
   // That of the last applied entry.
   Context context() const noexcept { return leadership_.context(); }
   // A number that is higher than that of every earlier leader, even before a restore. Send it
-  // along, so that a receiver can refuse a task that has been replaced. It only repeats if a backup
-  // of format 1 is restored with `--keep-numbering`.
+  // along, so that a receiver can refuse a task that has been replaced. It can only repeat after a
+  // restore with `--allow-repeated-numbers`, or of a backup of format 1 with `--keep-numbering`.
   std::uint64_t fence() const noexcept { return leadership_.fence(); }
 
   // Waits until `condition(state())` is true, which may be at once. It can miss a state that does

@@ -75,8 +75,12 @@ class ServerFiles {
   // jump forward, to at least the wall clock in microseconds.
   // The library of the store defines it.
   Task<Result<void>> restore(std::string address);
-  // The same for any application. `append` sees each slice of the backup, and at last an empty one.
-  // It may return a further slice, which is written after that one.
+  // Before `restore`: returns why its fencing numbers could repeat those of another restore, or an
+  // empty string. It changes nothing, and fails like `restore`. The library of the store defines
+  // it.
+  Task<Result<std::string>> check_clock_for_restore();
+  // `restore` for any application. `append` sees each slice of the backup, and at last an empty
+  // one. It may return a further slice, which is written after that one.
   Task<Result<void>> restore_with(std::string address,
                                   std::function<std::string(std::string_view slice)> append);
   // The same, but `edit` may also change each slice.
