@@ -1,4 +1,4 @@
-// Unusual state machines: deep ones, ones with views, and ones whose optional members do not fit.
+// Unusual state machines: deep ones, ones with views, and ones with misleading names.
 
 #include <cstdint>
 #include <cstdlib>
@@ -14,7 +14,6 @@ namespace {
 
 using replication::detail::Fit;
 using replication::detail::fit_of;
-using replication::detail::near_misses_of;
 
 struct Link {
   Link() = default;
@@ -170,90 +169,46 @@ TEST_CASE("commands go on while the view of a state is compared") {
   for (const Lab::Node& node : lab.nodes) CHECK(!node.log.text.contains("diverged"));
 }
 
-// ---- near misses ----
+// ---- the names of optional members; misuse_test.py has the near misses ----
 
-struct NoParameter : Tally {
-  void upgrade() { counts["upgraded"] = 1; }
-};
-struct FinalNoParameter final : NoParameter {};
-class PrivateUpgrade : public Tally {
-  [[maybe_unused]] void upgrade(std::uint32_t /*version*/) { counts.clear(); }
-};
-struct OverloadedUpgrade : Tally {
-  void upgrade();
-  void upgrade(int from, int to);
-};
-struct OnlyRestore : Tally {
-  void restore(std::string_view slice);
-};
-struct MutableSnapshot : OnlyRestore {
-  std::function<std::string()> snapshot();
-};
-struct ForgottenStatic : Tally {
-  int version = 2;
-};
-// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): they have more fields
-struct VersionAsData : Tally {
-  std::string version;
-  auto fields() { return std::tie(counts, version); }
-};
 class PrivateVersion : public Tally {
   [[maybe_unused]] int version = 2;  // NOLINT(readability-identifier-naming): the tested name
-};
-struct VersionFunction : Tally {
-  int version() const;
 };
 struct EnumVersion : Tally {
   enum : std::uint8_t { version = 2 };
 };
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): they have more fields
 struct SinceAsData : Get {
-  WallTime since;
+  std::uint64_t since = 2;
   auto fields() { return std::tie(key, since); }
 };
-// NOLINTEND(bugprone-derived-method-shadowing-base-method)
-struct ForgottenSince : Get {
-  int since = 2;
-};
-
-template <class M, class... Requests>
-std::string warning_of() {
-  const std::vector<std::string> warnings = near_misses_of<M, Requests...>();
-  CHECK(warnings.size() <= 1);
-  return warnings.empty() ? "" : warnings.front();
-}
-
-TEST_CASE("an optional member that does not fit causes a warning, but ordinary data does not") {
-  const std::string_view upgrade = "the member `upgrade` is never called";
-  CHECK(warning_of<NoParameter>().starts_with(upgrade));
-  CHECK(warning_of<FinalNoParameter>().starts_with(upgrade));
-  CHECK(warning_of<PrivateUpgrade>().starts_with(upgrade));
-  CHECK(warning_of<OverloadedUpgrade>().starts_with(upgrade));
-  CHECK(warning_of<OnlyRestore>().contains("never call `snapshot` or `restore`"));
-  CHECK(warning_of<MutableSnapshot>().contains("never call `snapshot` or `restore`"));
-  CHECK(warning_of<ForgottenStatic>().starts_with("the member `version` is ignored"));
-  CHECK(warning_of<Tally, ForgottenSince>().contains("`since` of the request `Get` is ignored"));
-  CHECK(warning_of<Tally, Add, Get>() == "");
-  CHECK(warning_of<Tally2, Clear, Sum>() == "");
-  CHECK(warning_of<VersionAsData, SinceAsData>() == "");
-  STATIC_REQUIRE(replication::detail::version_of<PrivateVersion>() == 1);
-  STATIC_REQUIRE(replication::detail::version_of<VersionFunction>() == 1);
-  STATIC_REQUIRE(replication::detail::version_of<EnumVersion>() == 2);
-  STATIC_REQUIRE(replication::detail::version_of<ForgottenStatic>() == 1);
-  STATIC_REQUIRE(replication::detail::version_of<VersionAsData>() == 1);
-  STATIC_REQUIRE(replication::detail::since_of<SinceAsData>() == 1);
-}
-
-struct Careless : NoParameter {
-  static constexpr int version = 2;
+struct NamesAsData : Tally {
   using Queries = std::tuple<SinceAsData>;
+  int version = 2;
+  bool upgrade = false;
+  std::string snapshot;
+  auto fields() { return std::tie(counts, version, upgrade, snapshot); }
 };
+struct ForgottenStatic : Tally {
+  int total = 0;
+  int version = 2;
+  auto fields() { return std::tie(counts, total); }
+};
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
-TEST_CASE("a member logs a near miss, and behaves as if that function did not exist") {
-  Lab lab(1);
-  lab.start<Careless>(0);
-  CHECK(lab.nodes[0].log.count("In Tally, the member `upgrade` is never called") == 1);
-  CHECK(lab.send(Add{"upgraded", 0}) == "0");
-  CHECK(lab.status(0).version == 2);
+TEST_CASE("ordinary data may have the name of an optional member") {
+  using replication::detail::MachineOf;
+  const replication::detail::MachineType type = MachineOf<NamesAsData>::type();
+  CHECK(type.version == 1);
+  CHECK(type.sliced_since == 0);
+  CHECK(type.requests.back().since == 1);
+  CHECK(MachineOf<PrivateVersion>::type().version == 1);
+  CHECK(MachineOf<EnumVersion>::type().version == 2);
+}
+
+TEST_CASE("a `version` is no data just because `fields()` ties another member of its type") {
+  CHECK(replication::detail::is_data<NamesAsData>(&NamesAsData::version));
+  CHECK(!replication::detail::is_data<ForgottenStatic>(&ForgottenStatic::version));
 }
 
 // ---- commands of an earlier version ----

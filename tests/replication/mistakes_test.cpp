@@ -63,7 +63,6 @@ struct Flawed : Tally {
   std::int64_t query(const Get& get) const {
     return Tally::query(get) + (flaw == Flaw::other_answer ? 1 : 0);
   }
-  void upgrade() { extra = -1; }  // it lacks its parameter, so it is never called
 };
 
 // Its snapshot has no view of its own, although commands go on meanwhile.
@@ -183,14 +182,6 @@ TEST_CASE("a query that has another reply in the new version is found") {
   expect_failure(
       flawed_upgrade(Flaw::other_answer),
       {"failed `upgrade keeps the state`", "the query `Get", "in version 1 of Tally, but"});
-}
-
-TEST_CASE("a near miss is a warning, and no failure") {
-  const sim::CheckResult result =
-      sim::check(flawed_world(Flaw::no_since), 2, {"--jobs", "1", "--shard", "none"});
-  INFO(result.report());
-  CHECK(result);
-  CHECK(result.report().contains("the member `upgrade` is never called"));
 }
 
 Task<void> add_on_its_own(Env& env, std::vector<HostPort> members,

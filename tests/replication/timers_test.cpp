@@ -20,10 +20,6 @@ struct TimersAsData : Tally {
 };
 // NOLINTEND(bugprone-derived-method-shadowing-base-method)
 
-struct TimersAsNumber : Alarms {
-  static constexpr int timers = 1;
-};
-
 // Returns the place of the only ring, which must be the same on all members.
 template <class M = Alarms>
 Position only_ring(const Lab& lab) {
@@ -206,14 +202,6 @@ TEST_CASE("a struct gets no timers or watches through the names of its members")
   const replication::detail::MachineType data = MachineOf<TimersAsData>::type();
   CHECK(data.timers_since == 0);
   CHECK(!data.requests.back().is_watch);
-  CHECK(data.near_misses.empty());
-
-  Lab lab(1);
-  lab.start<TimersAsNumber>(0);
-  REQUIRE(Caller<Alarms>(lab).propose(Arm{"a", 1s}));
-  CHECK(writes_nothing(lab));
-  CHECK(lab.send(Add{"a", 0}) == "0");
-  CHECK(lab.nodes[0].log.count("`on_timer` is never called") == 1);
 }
 
 }  // namespace

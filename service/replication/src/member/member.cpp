@@ -113,8 +113,6 @@ Task<Result<void>> AnyMember::Impl::run() {
   const Result<void> secured = load_identity();
   if (!secured) co_return secured;
   Scope helpers(env_.executor);
-  for (const std::string& warning : type_->near_misses)
-    env_.log.warn("In {}, {}", type_->name, warning);
   if (options_.read_identity) helpers.spawn(reload_identity(ReloadSignal(env_)));
   if (options_.metrics) {
     helpers.spawn(serve_metrics(

@@ -126,8 +126,6 @@ void build_world(sim::Simulation& sim, const Subjects& subjects) {
   sim.set_stop_timeout(std::chrono::seconds(2));
   // Work on the whole state stalls a member. Each seed chooses for how long, up to this.
   sim.set_workers(4, std::chrono::milliseconds(50));
-  for (const std::string& warning : subjects.current.type.near_misses)
-    sim.warn(fmt::format("in {}, {}", subjects.current.type.name, warning));
   auto& audited = sim.keep<Referee*>(nullptr);
   const sim::AuditedFiles files{std::string(subjects.current.type.name),
                                 [&audited](store::ServerFiles* copy, std::uint64_t) {

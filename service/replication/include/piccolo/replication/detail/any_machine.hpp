@@ -85,9 +85,8 @@ struct MachineType {
   bool applies_during_snapshot = false;
   std::vector<RequestType> requests;  // the commands, and then the queries
   std::function<std::shared_ptr<AnyMachine>()> create;
-  std::vector<std::string> near_misses = {};  // warnings about members that the library ignores
-  std::uint32_t format = newest_format;       // tests lower it, to act as an earlier release
-  std::uint32_t timers_since = 0;             // the first version with timers, or 0
+  std::uint32_t format = newest_format;  // tests lower it, to act as an earlier release
+  std::uint32_t timers_since = 0;        // the first version with timers, or 0
   std::function<Task<void>(Env&, Leadership&)> leader_task = nullptr;
 
   bool is_sliced(std::uint32_t in_version) const noexcept {

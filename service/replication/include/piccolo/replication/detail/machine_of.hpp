@@ -15,17 +15,13 @@
 #include "piccolo/replication/detail/any_machine.hpp"
 #include "piccolo/replication/detail/from_words.hpp"
 #include "piccolo/replication/detail/makeup.hpp"
+#include "piccolo/replication/detail/near_misses.hpp"
 #include "piccolo/replication/detail/optional_members.hpp"
 #include "piccolo/rpc/codec.hpp"
 #include "piccolo/rpc/detail/shape_of.hpp"
 #include "piccolo/rpc/options.hpp"
 
 namespace piccolo::replication::detail {
-
-template <class T, class Tuple>
-inline constexpr bool is_listed = false;
-template <class T, class... Listed>
-inline constexpr bool is_listed<T, std::tuple<Listed...>> = (std::same_as<T, Listed> || ...);
 
 template <class Reply, class Call>
 std::string encoded_reply(const Call& call) {
@@ -162,6 +158,8 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
                   "the order of an unordered container differs between members: use std::map or "
                   "std::set in a state machine");
     static_assert(has_distinct_names(), "each command and query needs a `name` of its own");
+    detail::refuse_near_misses<M>(std::type_identity<std::tuple<Commands...>>(),
+                                  std::type_identity<std::tuple<Queries...>>());
     MachineType type{name,
                      version_of<M>(),
                      HasSlices<M> ? 1U : 0U,
@@ -185,7 +183,6 @@ class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : publ
                     "the `since` of the timers must be from 1 to the state machine's `version`");
       type.timers_since = M::timers.since;
     }
-    type.near_misses = near_misses_of<M, Commands..., Queries...>();
     return type;
   }
 

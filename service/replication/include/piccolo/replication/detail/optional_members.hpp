@@ -1,22 +1,24 @@
 #pragma once
 
-// Finds the optional members of a state machine and its requests, and warns about members that have
-// such a name but do not fit. Those compile, and are ignored.
+// Finds the optional members of a state machine and its requests. near_misses.hpp refuses members
+// that have such a name but do not fit.
 
 #include <concepts>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
-#include <vector>
 
 #include "piccolo/replication/state_machine.hpp"
-#include "piccolo/rpc/codec.hpp"
 
 namespace piccolo::replication::detail {
+
+template <class T, class Tuple>
+inline constexpr bool is_listed = false;
+template <class T, class... Listed>
+inline constexpr bool is_listed<T, std::tuple<Listed...>> = (std::same_as<T, Listed> || ...);
 
 // These only accept constants, so they rule out a data member of the same name first.
 template <class R>
@@ -67,90 +69,5 @@ template <class M, class Q>
 concept HasCondition = requires(const M& machine, const Q& query) {
   { machine.can_answer(query) } -> std::same_as<bool>;
 };
-
-// If `M` has one of these names in any form, even a private or overloaded one, it is ambiguous in
-// `BothNames<M>`. A virtual destructor could be `final`, which would forbid deriving from `M`.
-struct OptionalNames {
-  int upgrade, snapshot, restore;
-};
-template <class M>
-concept CanBeBase = std::is_class_v<M> && !std::is_final_v<M> && !std::has_virtual_destructor_v<M>;
-template <class M>
-struct BothNames : std::conditional_t<CanBeBase<M>, M, std::tuple<>>, OptionalNames {};
-
-template <class M>
-concept NamesUpgrade = requires { &M::upgrade; } || !requires { &BothNames<M>::upgrade; };
-template <class M>
-concept NamesSnapshot = requires { &M::snapshot; } || !requires { &BothNames<M>::snapshot; };
-template <class M>
-concept NamesRestore = requires { &M::restore; } || !requires { &BothNames<M>::restore; };
-
-// Nothing is deduced from braces, so these do not instantiate an unrelated template of the user's.
-template <class M, class R>
-concept HasPlainCondition = requires(const M& machine, const R& request) {
-  machine.can_answer({request});
-  static_cast<bool (M::*)(const R&) const>(&M::can_answer);
-};
-template <class M>
-concept HasPlainTimerFunctions = requires(M& machine, const Context& context) {
-  machine.on_timer({context});
-} && HasTimerFunctions<M>;
-
-// Whether something that is named like a constant of the library is ordinary data of `T`.
-template <class T, class Pointer>
-bool is_ordinary_data([[maybe_unused]] Pointer member) {
-  if constexpr (!std::is_member_object_pointer_v<Pointer>) {
-    return false;
-  } else if constexpr (rpc::detail::HasFields<T>) {
-    const auto whole = std::make_unique<T>();
-    [[maybe_unused]] const void* const place = std::addressof((*whole).*member);
-    return std::apply([&](auto&... each) { return ((place == std::addressof(each)) || ...); },
-                      rpc::detail::fields_of(*whole));
-  } else {
-    return true;
-  }
-}
-
-template <class M, class R>
-void add_near_misses_of_request([[maybe_unused]] std::vector<std::string>& warnings) {
-  if constexpr (!IsWatch<R> && HasPlainCondition<M, R>) {
-    warnings.push_back("`can_answer` is never called for `" + std::string(R::name) +
-                       "`; give that query a `static constexpr replication::Watch watch{};`");
-  }
-  if constexpr (!HasSince<R> && requires { &R::since; }) {
-    if (detail::is_ordinary_data<R>(&R::since)) return;
-    warnings.push_back("the member `since` of the request `" + std::string(R::name) +
-                       "` is ignored; declare it as `static constexpr int since`, or list it in "
-                       "`fields()` if it is data");
-  }
-}
-
-template <class M, class... Requests>
-std::vector<std::string> near_misses_of() {
-  std::vector<std::string> warnings;
-  if constexpr (NamesUpgrade<M> && !HasUpgrade<M>) {
-    warnings.emplace_back(
-        "the member `upgrade` is never called; declare it as a public `void upgrade(std::uint32_t "
-        "version)`, or rename it");
-  }
-  if constexpr ((NamesSnapshot<M> || NamesRestore<M>) && !HasSlices<M>) {
-    warnings.emplace_back(
-        "snapshots use `fields()`, and never call `snapshot` or `restore`; slices need both a "
-        "`snapshot() const` that returns a function, and a `restore(std::string_view)`");
-  }
-  if constexpr (!HasVersion<M> && requires { &M::version; }) {
-    if (!detail::is_ordinary_data<M>(&M::version)) {
-      warnings.emplace_back(
-          "the member `version` is ignored; declare it as `static constexpr int version`, or list "
-          "it in `fields()` if it is data");
-    }
-  }
-  if constexpr (!HasTimers<M> && HasPlainTimerFunctions<M>) {
-    warnings.emplace_back(
-        "`on_timer` is never called; add a `static constexpr replication::Timers timers{};`");
-  }
-  (detail::add_near_misses_of_request<M, Requests>(warnings), ...);
-  return warnings;
-}
 
 }  // namespace piccolo::replication::detail
