@@ -1,8 +1,11 @@
-// A client finds out what has become of a command whose outcome was unknown.
+// A client finds out what has become of a command whose outcome was unknown, and the group limits
+// the replies that it keeps for this.
 
+#include <list>
 #include <vector>
 
 #include "lab.hpp"
+#include "state/sessions.hpp"
 
 namespace piccolo::tally {
 namespace {
@@ -169,6 +172,151 @@ TEST_CASE("in format 1, settle executes a command that is still missing") {
   payer.lose_command();
   CHECK(words(payer.caller.settle(payer.payment)) == "7");
   CHECK(payer.paid_in_the_end() == "7");
+}
+
+// ---- the limit on saved replies ----
+
+constexpr std::uint64_t bytes_max = 100'000;
+
+// The client cannot hear the leader, so the command is executed and its session keeps the reply.
+replication::Proposal<Blob> leave_open(Lab& lab, Caller<>& caller, std::size_t bytes) {
+  REQUIRE(caller.propose(Now{}));
+  const replication::Proposal blob(Blob{bytes});
+  const InjectedFault cut = lab.world.inject(Cut{0, caller.host});
+  REQUIRE(words(caller.submit(blob, 400ms)) == words(Error::outcome_unknown));
+  return blob;
+}
+
+void limit_replies(Lab& lab, std::uint64_t bytes) {
+  for (Lab::Node& node : lab.nodes) node.options.session_bytes_max = bytes;
+  lab.start_all<Bench>();
+  REQUIRE(lab.status(0).role == "leader");
+}
+
+TEST_CASE("the client whose replies exceed the limit loses its session, and no other does") {
+  Lab lab(3);
+  limit_replies(lab, bytes_max);
+  std::list<Caller<>> callers;
+  std::vector<replication::Proposal<Blob>> modest;
+  for (const std::size_t bytes : {1U, 20'000U, 20'000U, 20'000U})
+    modest.push_back(leave_open(lab, callers.emplace_back(lab), bytes));
+  Caller<> greedy(lab);
+  const replication::Proposal<Blob> large = leave_open(lab, greedy, bytes_max / 2);
+  CHECK(lab.send(Add{"a", 1}) == "1");
+
+  lab.start<Bench>(0);  // it replays the log
+  CHECK(words(greedy.settle(large)) == words(Error::session_expired));
+  auto blob = modest.begin();
+  for (Caller<>& caller : callers) CHECK(caller.settle(*blob++).has_value());
+  CHECK(words(greedy.propose(Add{"a", 1})) == "2");
+  lab.pass(15s);
+  for (const ProcessId node : {0U, 1U, 2U}) {
+    CHECK(lab.status(node).sessions == 6);
+    CHECK(!lab.status(node).has_diverged);
+  }
+}
+
+TEST_CASE("a crowd of small sessions pays before an active client, and a tiny session never does") {
+  constexpr std::uint64_t limit = 102'400;  // so sessions of up to 100 bytes are small
+  replication::detail::Sessions sessions;
+  const auto open = [&sessions](std::size_t bytes) {
+    const std::uint64_t id = sessions.open(sessions.size(), WallTime());
+    sessions.save_reply(*sessions.use(id, WallTime()), 1, std::string(bytes, 'r'));
+    return id;
+  };
+  open(1);
+  const std::vector oldest{open(50), open(50)};
+  while (sessions.reply_bytes() + 50 <= limit) open(50);
+  CHECK(sessions.causes_of_excess(limit).empty());
+  open(90);
+  CHECK(sessions.causes_of_excess(limit) == oldest);
+  const std::vector largest{open(5000)};
+  CHECK(sessions.causes_of_excess(limit + 100) == largest);
+}
+
+TEST_CASE("in format 1, the limit on saved replies ends the least recently used sessions") {
+  Lab lab(1);
+  lab.nodes[0].options.session_bytes_max = 10'000;
+  lab.start<Bench>(0, old_format);
+  for (int client = 0; client < 10; ++client) lab.send(Blob{3000});
+  CHECK(lab.status(0).sessions <= 5);
+}
+
+// ---- a command that waits ----
+
+// Its members execute `Add`, but `Clear` waits until an old member comes back.
+struct HalfUpgraded {
+  HalfUpgraded() {
+    for (const ProcessId node : {0U, 1U}) lab.start<Tally2>(node);
+    lab.start<Tally>(2);
+    lab.stop(2);
+  }
+  Lab lab{3};
+};
+
+TEST_CASE("a waiting command does not make the group keep the replies to later ones") {
+  for (const bool is_canceled : {false, true}) {
+    HalfUpgraded group;
+    Lab& lab = group.lab;
+    Caller<Tally2> caller(lab);
+    REQUIRE(caller.propose(Add{"a", 1}));
+    const std::size_t before = caller.backup().value().size();
+    auto& waiting = caller.begin(caller.client().propose(Clear{"a"}, 60s));
+    for (int count = 0; count < 200; ++count) REQUIRE(caller.propose(Add{"a", 1}));
+    REQUIRE(!waiting.is_done);
+    CHECK(caller.backup().value().size() < before + 100);
+    CHECK(lab.status(lab.leader()).sessions == 2);
+
+    waiting.is_canceled = is_canceled;
+    lab.start<Tally2>(2);
+    CHECK(caller.wait(waiting).has_value() == !is_canceled);
+    lab.pass(1s);
+    CHECK(lab.status(lab.leader()).sessions == 1);
+    CHECK(lab.send(Get{"a"}) == (is_canceled ? "201" : "0"));
+  }
+}
+
+TEST_CASE("a busy client keeps its session while no command waits") {
+  Payer payer;
+  Caller<>& caller = payer.caller;
+  for (int round = 0; round < 20; ++round) {
+    for (int count = 0; count < 50; ++count)
+      caller.begin(caller.client().propose(Add{"paid", 1}, 10s));
+    payer.lab.pass(5ms);
+    CHECK(payer.lab.status(0).sessions == 1);
+  }
+  CHECK(payer.paid_in_the_end() == "1000");
+}
+
+Task<void> clear_when_possible(replication::Leader<Tally2>& leader) {
+  const Clear clear{"a"};
+  static_cast<void>(co_await leader.propose(clear));
+}
+
+Task<void> add_beside_a_waiting_command(Env& env, replication::Leader<Tally2>& leader) {
+  Scope scope(env.executor);
+  scope.spawn(clear_when_possible(leader));
+  const Add add{"a", 1};
+  for (int count = 0; count < 200; ++count) static_cast<void>(co_await leader.propose(add));
+  co_await scope.join();
+}
+
+TEST_CASE("a leader task's waiting command does not make the group keep later replies") {
+  HalfUpgraded group;
+  Lab& lab = group.lab;
+  Caller<Tally2> caller(lab);
+  REQUIRE(caller.propose(Add{"a", 1}));
+  const std::size_t before = caller.backup().value().size();
+  for (const ProcessId node : {0U, 1U}) {
+    lab.nodes[node].leader_task = replication::LeaderTask<Tally2>(&add_beside_a_waiting_command);
+    lab.stop(node);
+  }
+  for (const ProcessId node : {0U, 1U}) lab.start<Tally2>(node);
+  lab.pass(10s);
+  CHECK(lab.send(Get{"a"}) == "201");
+  CHECK(caller.backup().value().size() < before + 100);
+  lab.start<Tally2>(2);
+  CHECK(lab.send(Get{"a"}) == "0");
 }
 
 }  // namespace

@@ -20,10 +20,26 @@ struct ClientSession {
   std::set<std::uint64_t> open;  // the numbers of the commands whose outcome somebody wants
   std::uint64_t last_large = 0;  // the last command with a large reply
   std::uint64_t released = 0;    // the highest `first_open` that has been sent
+  // The oldest open command when a later one last got its reply first, and the value of
+  // `last_number` when that command was overtaken for the first time.
+  std::uint64_t overtaken = 0;
+  std::uint64_t last_number_when_overtaken = 0;
+  bool is_retired = false;  // it gets no new commands, and is closed once none is open
 
   std::uint64_t first_open() const noexcept {
     return open.empty() ? last_number + 1 : *open.begin();
   }
+
+  // Call it when an open command has got its reply. The group keeps that reply while an older
+  // command is open, so a session whose oldest command keeps waiting is retired. Replies that
+  // merely arrive out of order do not count: this command must have begun after the first of them.
+  void note_reply(std::uint64_t number) noexcept {
+    if (number == first_open()) return;
+    if (std::exchange(overtaken, first_open()) != first_open())
+      last_number_when_overtaken = last_number;
+    if (number > last_number_when_overtaken) is_retired = true;
+  }
+  bool can_be_closed() const noexcept { return is_retired && open.empty(); }
 };
 
 // Returns null if the reply is not the id of a session.

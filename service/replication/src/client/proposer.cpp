@@ -33,7 +33,7 @@ class Proposer::Submission {
   }
   ~Submission() {
     proposal_.is_being_submitted = false;
-    if (!proposal_.can_be_settled) proposal_.open.reset();
+    if (!proposal_.can_be_settled && proposal_.open) proposer_.close(proposal_, 0);
     if (proposal_.open && proposal_.open->session() == proposer_.session_)
       proposer_.session_.reset();
   }
@@ -87,6 +87,7 @@ Task<Result<std::string>> Proposer::submit(std::shared_ptr<ProposalState> propos
     Result<std::string> reply = co_await router_.ask_leader(proposal->request, end, attempts);
     if (proposal->outcome) break;
     if (reply) {
+      proposal->open->session()->note_reply(proposal->open->number());
       close(*proposal, reply->size());
       if (proposal->can_be_settled) proposal->outcome = reply;
       co_return reply;
@@ -132,8 +133,9 @@ void Proposer::close(ProposalState& proposal, std::size_t reply_bytes) {
   if (reply_bytes >= large_reply_bytes)
     session->last_large = std::max(session->last_large, proposal.open->number());
   proposal.open.reset();
-  if (session->last_large < session->released || std::ranges::count(unreleased_, session) > 0)
-    return;
+  const bool has_large_reply = session->last_large >= session->released;
+  if (!has_large_reply && !session->can_be_closed()) return;
+  if (std::ranges::count(unreleased_, session) > 0) return;
   unreleased_.push_back(session);
   has_unreleased_.notify();
 }
@@ -162,8 +164,11 @@ Task<void> Proposer::release_large_replies(Duration timeout) {
   while (!unreleased_.empty()) {
     const std::shared_ptr<ClientSession> session = unreleased_.back();
     unreleased_.pop_back();
-    if (session->last_large >= session->released && session->last_large < session->first_open())
-      co_await tell(session, release_body, end - env_.clock.now());
+    const bool can_release =
+        session->last_large >= session->released && session->last_large < session->first_open();
+    const std::string_view body = session->can_be_closed() ? close_body : release_body;
+    if (can_release || session->can_be_closed())
+      co_await tell(session, body, end - env_.clock.now());
   }
 }
 

@@ -36,7 +36,7 @@ class Proposer {
   Task<Result<void>> close_session(Duration timeout);
 
   // The next command releases the replies so far. Until it is canceled, this task does so for large
-  // ones if no command follows.
+  // ones if no command follows, and closes retired sessions.
   Task<void> keep_releasing();
   Task<void> release_large_replies(Duration timeout);
 
@@ -44,7 +44,9 @@ class Proposer {
   class Submission;
 
   void adopt(ProposalState& proposal);
-  bool has_session() const noexcept { return session_ && session_->era == router_.era(); }
+  bool has_session() const noexcept {
+    return session_ && !session_->is_retired && session_->era == router_.era();
+  }
   Task<Result<void>> open_session(TimePoint end);
   void close(ProposalState& proposal, std::size_t reply_bytes);
   Task<Result<void>> tell(std::shared_ptr<ClientSession> session, std::string_view body,

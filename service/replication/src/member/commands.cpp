@@ -2,6 +2,7 @@
 // entry, so a single command does not wait for others, and many commands share one sync.
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "member/replica.hpp"
@@ -15,6 +16,22 @@ using Kind = Answer::Kind;
 
 // Commands that wait for their entry. Beyond this, clients must try again.
 constexpr std::size_t collected_bytes_max = std::size_t{32} << 20U;
+
+// Makes the entry drop the sessions whose replies exceed the limit. It closes them after its other
+// commands, as their own clients could, so every member that knows format 2 does the same.
+void limit_reply_bytes(Entry& entry, const Sessions& sessions, std::uint64_t bytes_max) {
+  if (sessions.reply_bytes() <= bytes_max) return;
+  if (entry.format == first_format) {
+    // That format can only drop the least recently used sessions. Those of the entry stay.
+    entry.sessions_max = std::min<std::uint64_t>(
+        entry.sessions_max, sessions.count_within(bytes_max) + entry.commands.size());
+    return;
+  }
+  // The number must be above those of all commands that the client has sent meanwhile.
+  constexpr std::uint64_t last = std::numeric_limits<std::uint64_t>::max();
+  for (const std::uint64_t id : sessions.causes_of_excess(bytes_max))
+    entry.commands.push_back({id, last, last, "", std::string(close_body)});
+}
 
 }  // namespace
 
@@ -136,15 +153,6 @@ void Replica::step_ended(bool is_periodic) {
   if (machine() != nullptr && !is_busy_) time_.review(state_->context().time);
 }
 
-// All members must drop the same sessions, so this turns the limit on bytes into a number. The
-// sessions of the entry's own commands stay.
-std::uint64_t Replica::sessions_to_keep(std::size_t commands) const {
-  const Sessions& sessions = state_->sessions();
-  if (sessions.reply_bytes() <= options_.session_bytes_max) return options_.sessions_max;
-  return std::min(options_.sessions_max,
-                  sessions.count_within(options_.session_bytes_max) + commands);
-}
-
 std::shared_ptr<const std::string> Replica::next_entry() {
   if (collected_.empty() && next_tick() <= env_.clock.now())
     collected_.push_back(std::make_shared<Batch>());
@@ -169,13 +177,14 @@ std::shared_ptr<const std::string> Replica::next_entry() {
   entry.runs_timers = entry.format > first_format && type_->has_timers(entry.version);
   no_tick_before_ = saturating_add(env_.clock.now(), options_.heartbeat / 5);
   entry.session_timeout = options_.session_timeout;
-  entry.sessions_max = sessions_to_keep(batch->commands.size());
+  entry.sessions_max = options_.sessions_max;
   entry.compares = !is_busy_ && is_comparison_due();
   if (entry.compares) {
     next_comparison_ = saturating_add(env_.clock.now(), options_.compare_interval);
     answered_doubts_ = driver_.digests().doubts();
   }
   entry.commands = std::move(batch->commands);
+  limit_reply_bytes(entry, state_->sessions(), options_.session_bytes_max);
   proposed_.push_back(batch);
   // The log keeps it until the next snapshot, so it must not have spare capacity.
   std::string bytes;

@@ -1,6 +1,7 @@
 // Runs the user's leader task during each term that this member leads.
 
 #include <exception>
+#include <optional>
 #include <utility>
 
 #include "client_session.hpp"
@@ -31,7 +32,7 @@ class Replica::Tenure final : public Leadership {
 
  private:
   Task<Result<void>> until_canceled();
-  Task<Result<std::string>> log(const Propose& request);
+  Task<Result<std::string>> log(const Propose& request, std::shared_ptr<ClientSession> session);
   Task<Result<void>> open_session();
 
   Replica& replica_;
@@ -79,11 +80,18 @@ Task<Result<void>> Replica::Tenure::wait_until(std::function<bool()> condition) 
 }
 
 // Even a refusal takes a while, so that a task that tries again cannot hold up the event loop.
-Task<Result<std::string>> Replica::Tenure::log(const Propose& request) {
+// `session` is null for the request that opens one.
+Task<Result<std::string>> Replica::Tenure::log(const Propose& request,
+                                               std::shared_ptr<ClientSession> session) {
   const Fiber* const fiber = co_await this_fiber();
   while (lasts() && !fiber->cancel_requested()) {
     Propose attempt = request;
+    // Only attempts that were not logged are repeated, so each can have a number of its own. A
+    // command that stayed open between its attempts would make the group keep all later replies.
+    std::optional<OpenCommand> open;
+    if (session) open.emplace(session).label(attempt.command);
     Result<Answer> answer = co_await replica_.propose(attempt);
+    open.reset();
     if (!answer) co_return failure(answer.error());
     if (answer->kind == Answer::Kind::done) co_return std::move(answer->reply);
     if (answer->kind == Answer::Kind::unsure) break;
@@ -101,7 +109,7 @@ Task<Result<void>> Replica::Tenure::open_session() {
   if (session_) co_return Result<void>();
   Propose request;
   request.application = replica_.type_->name;
-  const Result<std::string> reply = co_await log(request);
+  const Result<std::string> reply = co_await log(request, nullptr);
   if (!reply) co_return failure(reply.error());
   session_ = session_from(*reply);
   co_return Result<void>();
@@ -110,18 +118,17 @@ Task<Result<void>> Replica::Tenure::open_session() {
 // A command is logged only once, so `session_expired` means that it was not executed.
 Task<Result<std::string>> Replica::Tenure::propose(std::string name, std::uint32_t since,
                                                    std::string body) {
-  Propose request{
+  const Propose request{
       std::string(replica_.type_->name), since, {0, 0, 0, std::move(name), std::move(body)}};
   for (;;) {
     while (!session_) {
       const Result<void> opened = co_await open_session();
       if (!opened) co_return failure(opened.error());
     }
-    const OpenCommand open(session_);
-    open.label(request.command);
-    Result<std::string> reply = co_await log(request);
+    const std::shared_ptr<ClientSession> session = session_;
+    Result<std::string> reply = co_await log(request, session);
     if (reply || reply.error() != Error::session_expired) co_return reply;
-    if (session_ == open.session()) session_.reset();
+    if (session_ == session) session_.reset();
   }
 }
 

@@ -121,7 +121,6 @@ class Replica final : private consensus::Machine {
                                    std::string_view body);
   Answer redirect() const;
   Answer answer_with(std::string reply) const;
-  std::uint64_t sessions_to_keep(std::size_t commands) const;
   void ask_for_entry();
   static void finish(Batch& batch, std::optional<Answer> failure);
 

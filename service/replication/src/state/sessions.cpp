@@ -1,14 +1,19 @@
 #include "state/sessions.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
+#include "piccolo/core/assert.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/rpc/codec.hpp"
 #include "state/formats.hpp"
 
 namespace piccolo::replication::detail {
 namespace {
+
+// A session is small if this many of its size are within the limit on the bytes of replies.
+constexpr std::uint64_t small_sessions_per_limit = 1024;
 
 std::uint64_t bytes_of(const Session& session) noexcept {
   std::uint64_t bytes = 0;
@@ -63,6 +68,37 @@ void Sessions::set_back(WallTime now) noexcept {
 void Sessions::expire(WallTime oldest, std::uint64_t most) {
   while (!by_use_.empty() && (by_use_.front().used_at < oldest || by_use_.size() > most))
     close(by_use_.front().id);
+}
+
+// The largest sessions go first, and none that is smaller than the average. Small sessions count as
+// equal, and go in the order of their last use. Otherwise, if a crowd of clients that have left
+// filled the limit, an active client with a slightly larger reply would keep losing its session.
+std::vector<std::uint64_t> Sessions::causes_of_excess(std::uint64_t bytes_max) const {
+  if (reply_bytes_ <= bytes_max) return {};
+  PICCOLO_ASSERT(!by_use_.empty(), "each reply belongs to a session");
+  struct Candidate {
+    std::uint64_t id = 0;
+    std::uint64_t bytes = 0;
+  };
+  const std::uint64_t average = std::max<std::uint64_t>(reply_bytes_ / by_use_.size(), 1);
+  std::vector<Candidate> candidates;
+  for (const Session& session : by_use_) {
+    const std::uint64_t bytes = bytes_of(session);
+    if (bytes >= average) candidates.push_back({session.id, bytes});
+  }
+  const std::uint64_t small_bytes = bytes_max / small_sessions_per_limit;
+  const auto rank = [&](const Candidate& each) { return std::max(each.bytes, small_bytes); };
+  std::ranges::stable_sort(candidates, std::greater(), rank);
+  // This search visits all sessions, so it frees enough that the next entry need not repeat it.
+  const std::uint64_t wanted = std::max(reply_bytes_ - bytes_max, small_bytes);
+  std::vector<std::uint64_t> ids;
+  std::uint64_t freed = 0;
+  for (const Candidate& each : candidates) {
+    if (freed >= wanted) break;
+    ids.push_back(each.id);
+    freed += each.bytes;
+  }
+  return ids;
 }
 
 std::size_t Sessions::count_within(std::uint64_t bytes) const noexcept {

@@ -3,7 +3,8 @@
 // Remembers the latest replies to each client, so that a command that is in the log twice is
 // executed only once. The sessions are part of the replicated state, so all members must drop the
 // same ones. That must not depend on the sizes of replies, which can differ between versions. So
-// the leader turns its limit on their bytes into one on the number of sessions.
+// the leader alone chooses the sessions that exceed its limit on their bytes, and names them in an
+// entry.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "piccolo/core/time.hpp"
 
@@ -48,6 +50,8 @@ class Sessions {
   void expire(WallTime oldest, std::uint64_t most);
   std::size_t size() const noexcept { return by_id_.size(); }
   std::uint64_t reply_bytes() const noexcept { return reply_bytes_; }
+  // Returns the ids of the sessions that must go because the replies exceed this limit.
+  std::vector<std::uint64_t> causes_of_excess(std::uint64_t bytes_max) const;
   // How many of the most recent sessions have at most this many bytes of replies.
   std::size_t count_within(std::uint64_t bytes) const noexcept;
 

@@ -68,7 +68,7 @@ struct MemberOptions {
   // The members compare their states this often while commands arrive. A large state is compared
   // less often, so that it takes at most a hundredth of the time.
   Duration compare_interval = std::chrono::seconds(1);
-  // If the replies in all sessions exceed this, the group forgets the least recent clients early.
+  // If the replies in all sessions exceed this, the group ends the sessions that hold the most.
   std::uint64_t session_bytes_max = std::uint64_t{64} << 20U;
   // The leader refuses the commands and queries of further clients, but still serves operators.
   // Each client has a connection to every member.
