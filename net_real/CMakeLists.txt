@@ -4,14 +4,7 @@ if(NOT is_known)
     "version, in ${piccolo_boost_directory}. Install one of those beside it, or run the tests (ctest -L real).")
 endif()
 
-# Before glibc 2.34, the functions that send DNS queries are in a library of their own.
-include(CheckCXXSymbolExists)
-check_cxx_symbol_exists(res_nquery resolv.h PICCOLO_LIBC_HAS_RESOLVER)
-if(NOT PICCOLO_LIBC_HAS_RESOLVER)
-  set(resolver_library resolv)
-endif()
-
-piccolo_component(net_real DEPENDS piccolo::core PRIVATE_DEPENDS spdlog::spdlog Threads::Threads ${resolver_library})
+piccolo_component(net_real DEPENDS piccolo::core PRIVATE_DEPENDS spdlog::spdlog Threads::Threads)
 piccolo_use_boost(piccolo_net_real)
 # os::FileDescriptor is only a header. Linking piccolo::os would make real programs depend on libdw.
 target_include_directories(piccolo_net_real PRIVATE ${PROJECT_SOURCE_DIR}/support/os/include)

@@ -1,14 +1,11 @@
 #include "name_lookup.hpp"
 
-#include <arpa/nameser.h>
 #include <netdb.h>
-#include <resolv.h>
 
 #include <algorithm>
 #include <fstream>
 #include <memory>
 #include <new>
-#include <span>
 
 #include "name_formats.hpp"
 #include "piccolo/core/error.hpp"
@@ -51,70 +48,6 @@ Result<Endpoints> ask_c_library(const std::string& host, std::optional<Address::
   return endpoints;
 }
 
-// Sends queries to the name servers of resolv.conf, without going through nsswitch.conf.
-class NameServers {
- public:
-  NameServers() noexcept : is_ready_(::res_ninit(&state_) == 0) {}
-  ~NameServers() {
-    if (is_ready_) ::res_nclose(&state_);
-  }
-  NameServers(const NameServers&) = delete;
-  NameServers& operator=(const NameServers&) = delete;
-
-  // True if they say that the host has no such address, in each of the search domains.
-  bool deny(const std::string& host, std::optional<Address::Family> family) {
-    return is_ready_ && std::ranges::all_of(full_names(host), [&](const std::string& name) {
-             return deny_full_name(name, family);
-           });
-  }
-
- private:
-  std::vector<std::string> full_names(const std::string& host) const {
-    std::vector<std::string> names;
-    if (!host.ends_with('.')) {
-      for (const char* const domain : state_.dnsrch) {
-        if (domain == nullptr) break;
-        names.push_back(host + '.' + (*domain == '.' ? domain + 1 : domain));
-      }
-    }
-    const bool skips_bare_name =
-        (state_.options & RES_NOTLDQUERY) != 0 && !names.empty() && !host.contains('.');
-    if (!skips_bare_name) names.push_back(host);
-    return names;
-  }
-
-  bool deny_full_name(const std::string& name, std::optional<Address::Family> family) {
-    if (::res_hnok(name.c_str()) == 0) return true;  // the C library does not ask for such a name
-    std::vector<unsigned char> reply(NS_MAXMSG);
-    for (const Address::Family each : {Address::Family::v4, Address::Family::v6}) {
-      if (family && family != each) continue;
-      const int type = each == Address::Family::v4 ? ns_t_a : ns_t_aaaa;
-      const int size = ::res_nquery(&state_, name.c_str(), ns_c_in, type, reply.data(), NS_MAXMSG);
-      if (size < 0 && state_.res_h_errno == HOST_NOT_FOUND) return true;
-      const bool has_none =
-          size < 0 ? state_.res_h_errno == NO_DATA
-                   : has_no_address(std::span(reply).first(static_cast<std::size_t>(size)));
-      if (!has_none) return false;
-    }
-    return true;
-  }
-
-  struct __res_state state_{};
-  const bool is_ready_;
-};
-
-bool is_denial_certain(const std::string& host, std::optional<Address::Family> family) {
-  std::ifstream configuration("/etc/nsswitch.conf");
-  return host.empty() || !uses_name_servers(configuration) || NameServers().deny(host, family);
-}
-
-Result<Endpoints> ask_and_confirm(const std::string& host, std::optional<Address::Family> family) {
-  Result<Endpoints> found = ask_c_library(host, family);
-  if (!found && found.error() == Errc::host_not_found && !is_denial_certain(host, family))
-    return failure(Errc::resolve_again);
-  return found;
-}
-
 }  // namespace
 
 Result<Endpoints> only_family(Result<Endpoints> found, std::optional<Address::Family> family) {
@@ -133,9 +66,9 @@ Result<Endpoints> look_up_blocking(const std::string& host,
     // the file lacks, the C library would go on to the name server, which need not be reachable.
     if (family) {
       std::ifstream hosts("/etc/hosts");
-      if (lists_host(hosts, host)) return only_family(ask_and_confirm(host, std::nullopt), family);
+      if (lists_host(hosts, host)) return only_family(ask_c_library(host, std::nullopt), family);
     }
-    return ask_and_confirm(host, family);
+    return ask_c_library(host, family);
   } catch (const std::bad_alloc&) {
     return failure(std::errc::not_enough_memory);
   }

@@ -1,12 +1,11 @@
 #pragma once
 
-// Looks up a host name with the C library, and tells a name that does not exist from an outage.
+// Looks up a host name with the C library.
 //
-// `getaddrinfo` cannot be trusted with that difference. It reports the result of the last module in
-// nsswitch.conf, so with `hosts: files dns myhostname`, a silent name server looks like "no such
-// name". The same happens if only one search domain fails, or only the query for the one address
-// family that a name has. Peer sets drop a peer whose name is gone. So before a lookup reports
-// `host_not_found`, it asks the name server itself, and any doubt becomes `resolve_again`.
+// `host_not_found` does not prove that the name is gone. `getaddrinfo` reports the result of the
+// last source that it has asked, so with `hosts: files dns myhostname` in nsswitch.conf, a silent
+// name server looks like "no such name". The same happens if the first name server is silent and
+// the second does not know the name. Callers must not give up anything that works because of it.
 
 #include <optional>
 #include <string>

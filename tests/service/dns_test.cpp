@@ -3,7 +3,6 @@
 // name server.
 
 #include <array>
-#include <fstream>
 
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
@@ -18,8 +17,6 @@ enum class Trouble : std::uint8_t {
   failing,
   no_ipv4,
   no_ipv6,
-  refusing,
-  search_domain_fails,
   first_query_lost,
 };
 constexpr Duration lateness = 600ms;
@@ -43,18 +40,32 @@ Task<void> until_logged_often(Watched& log, std::string words) {
   }
 }
 
+Task<Result<Stream>> pass_if(bool is_reachable, Stream stream) {
+  if (!is_reachable) co_return failure(std::errc::connection_refused);
+  co_return std::move(stream);
+}
+
+Task<void> hold_until(Changes* cut, const HostPort& /*peer*/, Stream& /*stream*/) {
+  co_await cut->wait();
+}
+
 Task<void> follow_group(Env& env, SetZone set_zone) {
   Watched log(env);
   PeerOptions options;
   options.groups = {{"pods.test", 7000}};
   options.lookup_interval = options.timing.retry = options.timing.retry_max = 50ms;
   options.timing.connect_timeout = lateness / 3;
+  bool is_reachable = true;
+  options.wrap = [&](Stream stream, const std::string&) {
+    return pass_if(is_reachable, std::move(stream));
+  };
   PeerSet peers(log.env, options);
+  Changes cut;
   int losses = 0;
   peers.on_change([&losses](const HostPort&, bool has_joined) { losses += has_joined ? 0 : 1; });
   Scope scope(env.executor);
   set_zone(2, Trouble::late);
-  scope.spawn(peers.run(&hold));
+  scope.spawn(peers.run(std::bind_front(&hold_until, &cut)));
   co_await until_connected(peers, 2);
 
   set_zone(2, Trouble::failing);
@@ -67,10 +78,16 @@ Task<void> follow_group(Env& env, SetZone set_zone) {
   co_await until_connected(peers, 1);
   const TimePoint emptied = env.clock.now();
   set_zone(0, Trouble::none);
-  co_await until_connected(peers, 0);
-  CHECK(env.clock.now() - emptied >= 3s);
-  CHECK(log.text.contains("no longer exists; removing its 1 peers"));
+  while (env.clock.now() - emptied < 4s && losses == 1) {
+    log.text.clear();
+    co_await log.until_logged("the group [");
+  }
+  CHECK(losses == 1);
+  is_reachable = false;
+  cut.notify();
+  co_await log.until_logged("no longer exists; removing its 1 peers");
 
+  is_reachable = true;
   set_zone(2, Trouble::none);
   co_await until_connected(peers, 2);
   CHECK(losses == 2);
@@ -145,14 +162,11 @@ struct NameServer {
     const std::string_view question =
         query.substr(header_bytes, query.find('\0', header_bytes) + 5 - header_bytes);
     const bool is_ipv4 = question[question.size() - 3] == 1;
-    const bool fails = trouble == Trouble::failing || trouble == Trouble::refusing ||
-                       trouble == (is_ipv4 ? Trouble::no_ipv4 : Trouble::no_ipv6) ||
-                       (trouble == Trouble::search_domain_fails && question.contains("example"));
+    const bool fails =
+        trouble == Trouble::failing || trouble == (is_ipv4 ? Trouble::no_ipv4 : Trouble::no_ipv6);
     constexpr char server_failure = 2;
     constexpr char no_such_name = 3;
-    constexpr char refused = 5;
-    const char failure_code = trouble == Trouble::refusing ? refused : server_failure;
-    const char code = fails ? failure_code : hosts == 0 ? no_such_name : '\0';
+    const char code = fails ? server_failure : hosts == 0 ? no_such_name : '\0';
     const auto records = static_cast<char>(fails || (!is_ipv4 && !has_ipv6) ? 0 : hosts);
     std::string answer(query.substr(0, 2));
     answer += {'\x85', static_cast<char>(0x80 | code), 0, 1, 0, records, 0, 0, 0, 0};
@@ -271,57 +285,38 @@ TEST_CASE("glibc: a lookup whose query was lost is repeated", "[.glibc]") {
   world.run();
 }
 
-Task<std::string> outcome_of_lookup(Env& env, std::string name) {
-  const auto found = co_await env.network.resolve(std::move(name), 7000);
-  co_return outcome(found);
-}
-
-// dns_test.py mounts the nsswitch.conf of the working directory in /etc. glibc reads that file
-// again when it has changed. Some of these modules are usually not installed, which must not
-// matter.
-Task<void> tell_outages_from_denials(Env& env) {
-  NameServer server;
+// dns_test.py lists a second name server, at 127.0.0.2. It stands for a public one that does not
+// know the cluster's names. The peer set takes 3 s to believe that a name is gone.
+Task<void> outlast_an_outage(Env& env) {
+  NameServer first{1};
+  const NameServer second{0};
+  const Listener members = env.network.listen(Endpoint(Address(), 7000)).value();
   Scope scope(env.executor);
-  scope.spawn(server.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
-  struct Case {
-    NameServer server;
-    const char* name = "";
-    const char* expected = "";
-  };
-  const std::array cases{
-      Case{{1}, "pods.test", "ok"},
-      Case{{0}, "pods.test", "host_not_found"},
-      Case{{0}, "pods", "host_not_found"},
-      Case{{1, Trouble::failing}, "pods.test", "resolve_again"},
-      Case{{1, Trouble::refusing}, "pods", "resolve_again"},
-      Case{{1, Trouble::no_ipv4, false}, "pods.test", "resolve_again"},
-      Case{{0, Trouble::search_domain_fails}, "pods.test", "resolve_again"},
-      Case{{0, Trouble::search_domain_fails}, "pods.test.", "host_not_found"},
-      Case{{1, Trouble::failing}, "no name", "host_not_found"},
-      Case{{1, Trouble::failing}, "listed.test", "ok"},
-      Case{{0}, "listed.test", "ok"},
-  };
-  for (const char* const modules : {"files dns myhostname", "dns files", "files dns missing",
-                                    "files mdns4_minimal [NOTFOUND=return] dns", "files dns"}) {
-    std::ofstream("nsswitch.conf") << "hosts: " << modules << '\n';
-    for (const Case& each : cases) {
-      server = each.server;
-      const std::string found = co_await outcome_of_lookup(env, each.name);
-      INFO(modules << ", case " << &each - cases.data());
-      CHECK(found == each.expected);
-    }
+  scope.spawn(first.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
+  scope.spawn(second.run(env, env.network.bind_datagram({Address::v4(127, 0, 0, 2), 53}).value()));
+  Watched log(env);
+  PeerOptions options;
+  options.discovery.hosts = {{"pods.test", 7000}};
+  options.groups = {{"pods.test", 7001}};
+  options.lookup_interval = 50ms;
+  const Listener group_members = env.network.listen(Endpoint(Address(), 7001)).value();
+  PeerSet peers(log.env, options);
+  scope.spawn(peers.run(&hold));
+  co_await until_connected(peers, 2);
+  first.trouble = Trouble::failing;
+  const TimePoint failed_at = env.clock.now();
+  while (env.clock.now() - failed_at < 4s && peers.connected().size() == 2) {
+    log.text.clear();
+    co_await log.until_logged("the group [");
   }
-  std::ofstream("nsswitch.conf") << "# hosts: dns\nhosts: files\n";
-  server = {1, Trouble::failing};
-  const std::string without_dns = co_await outcome_of_lookup(env, "pods.test");
-  CHECK(without_dns == "host_not_found");
-  std::ofstream("nsswitch.conf") << "hosts: files dns\n";
+  CHECK(log.text.contains("host_not_found"));
+  CHECK(peers.connected().size() == 2);
   co_await cancel_and_join(scope);
 }
 
-TEST_CASE("glibc: only a name server's denial is `host_not_found`", "[.glibc]") {
+TEST_CASE("glibc: peers stay connected while an outage looks like a denial", "[.glibc]") {
   RealWorld world({.handle_signals = false});
-  world.start(0, &tell_outages_from_denials);
+  world.start(0, &outlast_an_outage);
   world.run();
 }
 

@@ -37,7 +37,8 @@ NameWatch::Verdict NameWatch::judge(const Answer& answer, std::optional<Address:
   if (!answer) {
     if (answer.error() != Errc::host_not_found) return Verdict::uncertain;
     denials_.add(now);
-    const bool is_gone = denials_.has_lasted(now, interval_, absent_intervals, absent_time_min);
+    const bool is_gone =
+        !is_connected && denials_.has_lasted(now, interval_, absent_intervals, absent_time_min);
     return is_gone ? Verdict::gone : Verdict::uncertain;
   }
   denials_ = {};

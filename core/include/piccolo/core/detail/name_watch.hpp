@@ -5,6 +5,10 @@
 // One answer seldom proves that a peer is gone. A name server can be down, it can deny a name for a
 // moment, and glibc reports success if only one of its two queries, for IPv4 and IPv6, has failed.
 // So only an answer that has addresses of the family in use counts at once.
+//
+// A denial cannot be told from an outage: the C library reports one if a later name server, search
+// domain or module of nsswitch.conf denies the name after an earlier one has failed. So denials
+// never end a connection that works, however long they last.
 
 #include <cstdint>
 #include <optional>
@@ -21,7 +25,7 @@ class NameWatch {
   enum class Verdict : std::uint8_t {
     current,    // the answer has the name's addresses
     uncertain,  // the earlier addresses stay
-    gone,       // the name has not existed for some time, so it has no addresses
+    gone,       // the name has been denied for some time, and none of its addresses works
   };
 
   explicit NameWatch(Duration lookup_interval) noexcept : interval_(lookup_interval) {}
