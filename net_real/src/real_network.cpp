@@ -1,6 +1,7 @@
 #include "real_network.hpp"
 
 #include <ifaddrs.h>
+#include <sys/utsname.h>
 
 #include <algorithm>
 #include <memory>
@@ -38,6 +39,11 @@ Result<std::vector<Address>> RealNetwork::local_addresses() {
     if (std::ranges::find(addresses, address) == addresses.end()) addresses.push_back(address);
   }
   return addresses;
+}
+
+std::string RealNetwork::hostname() const {
+  utsname system{};
+  return ::uname(&system) == 0 ? static_cast<const char*>(system.nodename) : "";
 }
 
 void RealNetwork::start_connect(ConnectOperation& operation) { Connector::start(io_, operation); }

@@ -22,6 +22,7 @@ class RealNetwork final : public Network {
   Result<DatagramSocket> bind_datagram(const Endpoint& local,
                                        const DatagramOptions& options) override;
   Result<std::vector<Address>> local_addresses() override;
+  std::string hostname() const override;
 
   void start_connect(ConnectOperation& operation) override;
   void forget_connect(ConnectOperation& operation) noexcept override;

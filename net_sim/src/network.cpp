@@ -132,6 +132,8 @@ Result<std::vector<Address>> SimNetwork::local_addresses() {
   return holder_.host.addresses();
 }
 
+std::string SimNetwork::hostname() const { return holder_.host.name; }
+
 Result<Endpoint> SimNetwork::local_for(Endpoint local, const Endpoint& remote,
                                        std::uint64_t random) const {
   const Host& host = holder_.host;

@@ -92,6 +92,7 @@ class SimNetwork final : public Network {
   Result<DatagramSocket> bind_datagram(const Endpoint& local,
                                        const DatagramOptions& options) override;
   Result<std::vector<Address>> local_addresses() override;
+  std::string hostname() const override;
   // Only the hosts of the same world can reach a simulated address.
   bool is_exposed(const Address& /*local*/) const noexcept override { return false; }
   void start_connect(ConnectOperation& operation) override;

@@ -206,7 +206,9 @@ TEST_CASE("a peer with two names keeps the one under which it has joined") {
 }
 
 TEST_CASE("a second node of a machine only climbs to a port that is listed for it") {
-  const auto node = [](Env& env) { return rpc_node(env, PeerOptions(7000, {{"n1", 7001}})); };
+  PeerOptions options(7000, {{"n1", 7001}});
+  options.climbs_to_free_port = true;
+  const auto node = [options](Env& env) { return rpc_node(env, options); };
   log_of(node, [&](World& world) {
     CHECK(world.run_until(TimePoint(1s)));
     for (const HostId host : {0U, 1U})

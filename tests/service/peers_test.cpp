@@ -38,8 +38,9 @@ Task<void> note_life(std::string* events, const HostPort& /*address*/, rpc::Peer
 BOTH_WORLDS("a set climbs to a free port, leaves itself out, and takes two names for one peer") {
   RpcPair other(env);
   Watched log(env);
-  rpc::PeerSet peers(log.env,
-                     quick({at(other.local), at(other.local, "localhost")}, other.local.port));
+  PeerOptions options = quick({at(other.local), at(other.local, "localhost")}, other.local.port);
+  options.climbs_to_free_port = true;
+  rpc::PeerSet peers(log.env, options);
   const Result<Listener> listener = co_await peers.listen();
   const HostPort own = at(listener.value().local_endpoint());
   CHECK(own.port > other.local.port);

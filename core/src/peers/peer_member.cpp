@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "piccolo/core/close_gracefully.hpp"
+#include "piccolo/core/detail/introduction.hpp"
 #include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/peer_connection.hpp"
 #include "piccolo/core/detail/workers.hpp"
@@ -16,13 +17,50 @@ bool is_entry_of(std::string_view identity, const HostPort& entry) {
   return !identity.empty() && (identity == entry.host || identity == entry.to_string());
 }
 
+PeerMember::~PeerMember() {
+  leave();
+  if (set_.list_.contains(host_)) return;
+  set_.left_out_.erase(host_);
+  set_.own_entries_.erase(host_);
+  if (set_.introduction_) set_.introduction_->no_longer_leads_here(host_);
+}
+
+void PeerMember::leads_elsewhere() noexcept {
+  has_led_elsewhere_ = true;
+  if (set_.introduction_) set_.introduction_->no_longer_leads_here(host_);
+}
+
+void PeerMember::resolved(std::span<const Endpoint> /*addresses*/) {
+  set_.left_out_.erase(host_);
+  leads_elsewhere();
+}
+
 void PeerMember::left_out(bool is_self) {
   set_.left_out_.insert(host_);
   if (is_self) {
     set_.own_entries_.insert(host_);
+    if (set_.introduction_) set_.introduction_->leads_here(host_, has_led_elsewhere_);
   } else {
     set_.own_entries_.erase(host_);
+    leads_elsewhere();
   }
+}
+
+std::optional<HostPort> PeerMember::other_member(std::span<const std::string> names,
+                                                 std::optional<std::uint64_t> instance) const {
+  const auto is_named = [names](const HostPort& entry) {
+    return std::ranges::any_of(
+        names, [&entry](const std::string& each) { return is_entry_of(each, entry); });
+  };
+  if (names.empty() || is_named(host_)) return std::nullopt;
+  // Behind tunnels or NAT, several nodes can list themselves under the same address. Such an entry
+  // proves nothing, unless the server really is this node.
+  const Introduction* const own = set_.introduction_.get();
+  const bool is_other_node = own != nullptr && instance && *instance != own->instance();
+  for (const HostPort& each : set_.hosts()) {
+    if (is_named(each) && !(is_other_node && own->is_own(each))) return each;
+  }
+  return std::nullopt;
 }
 
 std::string PeerMember::cause_text(const std::error_code& error) const {
@@ -30,7 +68,11 @@ std::string PeerMember::cause_text(const std::error_code& error) const {
   return error ? fmt::format("{}", in_words(error)) : "its session has ended";
 }
 
-void PeerMember::lookup_failed(const std::error_code& error) { log_failure(error); }
+void PeerMember::lookup_failed(const std::error_code& error) {
+  if (error == Errc::host_not_found && set_.introduction_)
+    set_.introduction_->no_longer_leads_here(host_);
+  log_failure(error);
+}
 
 void PeerMember::connect_failed(const std::error_code& error) {
   set_.own_entries_.erase(host_);
@@ -53,6 +95,7 @@ void PeerMember::hides_other_node(const Endpoint& other) {
 void PeerMember::join() {
   set_.connected_.insert(host_);
   set_.own_entries_.erase(host_);
+  if (set_.introduction_) set_.introduction_->has_joined(host_);
   has_joined_ = keeps_claim_ = true;
   last_error_.clear();
   ++set_.joins_;
@@ -90,8 +133,7 @@ Task<std::string_view> PeerMember::until_moved() {
     const Answer found = co_await look_up(env_, host_, timing_);
     const NameWatch::Verdict verdict =
         watch.judge(found, remote.address.family(), true, env_.clock.now());
-    if (verdict == NameWatch::Verdict::gone) co_return "its name no longer exists";
-    if (verdict == NameWatch::Verdict::uncertain) continue;
+    if (verdict != NameWatch::Verdict::current) continue;
     if (std::ranges::count(*found, remote, &Endpoint::canonical) == 0)
       co_return "its name has another address now";
     if (!renew_claim(*found, remote)) co_return "it is connected under another name";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "piccolo/core/detail/introduction.hpp"
 #include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/peer_member.hpp"
 #include "piccolo/core/detail/stream_layer.hpp"
@@ -156,12 +157,16 @@ Task<Result<Listener>> BasicPeerSet::bind_until_canceled() {
     if (listener) {
       self_.listening_on(listener->local_endpoint());
       bound_ = listener->local_endpoint().address;
+      introduction_ = std::make_shared<detail::Introduction>(env_, list_, options_.identity,
+                                                             listener->local_endpoint());
+      detail::Introduction::attach(*listener, introduction_);
     }
     if (listener || !is_passing(listener.error())) co_return std::move(listener);
     if (listener.error() == std::errc::address_in_use)
-      env_.log.warn("Waiting for a free port{}", options_.climbs_to_free_port
-                                                     ? "; to use a higher one, list it in `hosts`"
-                                                     : "");
+      env_.log.warn("Waiting for a free port{}",
+                    options_.climbs_to_free_port
+                        ? "; to use a higher one, list it in `hosts`"
+                        : "; give each member of a machine its own `bind_port`");
     const auto slept = co_await env_.clock.sleep_for(options_.timing.retry_max);
     if (!slept) co_return failure(slept.error());
   }

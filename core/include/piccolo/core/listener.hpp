@@ -3,6 +3,7 @@
 // A listening socket. `Listener` is a move-only handle like `Stream`. Destroying it closes the port
 // and resets all connections that were not accepted.
 
+#include <memory>
 #include <utility>
 
 #include "piccolo/core/endpoint.hpp"
@@ -12,6 +13,10 @@
 namespace piccolo {
 
 class AcceptOperation;
+
+namespace detail {
+class Introduction;
+}
 
 // The part of a `Listener` that depends on the environment.
 class ListenerBackend {
@@ -45,11 +50,14 @@ class Listener {
 
   Listener() noexcept = default;
   explicit Listener(ListenerBackend& backend) noexcept : backend_(&backend) {}
-  Listener(Listener&& other) noexcept : backend_(std::exchange(other.backend_, nullptr)) {}
+  Listener(Listener&& other) noexcept
+      : backend_(std::exchange(other.backend_, nullptr)),
+        introduction_(std::move(other.introduction_)) {}
   Listener& operator=(Listener&& other) noexcept {
     if (this != &other) {
       close();
       backend_ = std::exchange(other.backend_, nullptr);
+      introduction_ = std::move(other.introduction_);
     }
     return *this;
   }
@@ -67,7 +75,10 @@ class Listener {
   Endpoint local_endpoint() const noexcept;
 
  private:
+  friend class detail::Introduction;
+
   ListenerBackend* backend_ = nullptr;
+  std::weak_ptr<const detail::Introduction> introduction_;  // set by the `listen` of a peer set
 };
 
 // The state of a pending `accept`.

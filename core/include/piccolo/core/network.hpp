@@ -94,6 +94,8 @@ class Network {
 
   // All addresses of this machine, including loopback. They may change while the machine runs.
   virtual Result<std::vector<Address>> local_addresses() = 0;
+  // The name that this machine has for itself, as in gethostname(2). It is empty if it is unknown.
+  virtual std::string hostname() const { return {}; }
 
   // Whether machines outside of this environment could connect to a socket that listens on `local`.
   // It is only for refusing an unsafe configuration. A node that starts must not depend on it.

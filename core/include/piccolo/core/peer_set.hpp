@@ -13,6 +13,7 @@
 // names. It cannot see through a forwarder.
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -29,8 +30,9 @@
 namespace piccolo {
 
 namespace detail {
+class Introduction;
 class PeerMember;
-}
+}  // namespace detail
 
 // The members of a peer set, and the timing of its connections.
 // `read_peer_options` in <piccolo/config.hpp> reads them from a config.toml.
@@ -50,13 +52,14 @@ struct PeerOptions {
   std::function<Task<Result<Stream>>(Stream, std::string)> wrap;
   // Who this node is: the entry under which the others list it in `hosts`, such as "n3", or
   // "n3:7001" if a machine has several members. The member of a group can use any unique text of at
-  // most 200 bytes. Give it to the node's `rpc::Server` too. An `rpc::PeerSet` then refuses a
-  // server that is not the member it has called. If this is empty, members are only known by
-  // address.
+  // most 200 bytes. An `rpc::PeerSet` then refuses a server with any identity but that of the
+  // member it has called. If this is empty, the node works out which entries are its own, and the
+  // set only refuses a server that proves to be another listed member.
   std::string identity;
   // Whether `listen` may take a higher port if `bind_port` is in use. If not, it waits for that
-  // one.
-  bool climbs_to_free_port = true;
+  // one. A node that climbs becomes the member that is listed with the higher port, so only set
+  // this if the members of a machine are interchangeable.
+  bool climbs_to_free_port = false;
 };
 
 // What the sets for plain streams and for RPC have in common.
@@ -69,13 +72,14 @@ class BasicPeerSet {
   BasicPeerSet(const BasicPeerSet&) = delete;
   BasicPeerSet& operator=(const BasicPeerSet&) = delete;
 
-  // Binds `bind_host` and `bind_port`, or the next higher port that is free. Await it before `run`,
-  // so that the set knows this node; a client leaves it out.
+  // Binds `bind_host` and `bind_port`. Await it before `run`, so that the set knows this node; a
+  // client leaves it out. An `rpc::Server` that runs on the listener tells its clients which member
+  // it is. It waits for a free port, for descriptors and for the name server. It logs other errors,
+  // and fails.
   //
-  // Other machines only try the ports that they have listed. So it climbs no higher than the ports
-  // of `groups`, and of this machine in `hosts`, unless both lists are empty or `bind_host` is a
-  // loopback address. It waits for a free port, for descriptors and for the name server. It logs
-  // other errors, and fails.
+  // With `climbs_to_free_port`, it takes the next higher port that is free. Other machines only try
+  // the ports that they have listed. So it climbs no higher than the ports of `groups`, and of this
+  // machine in `hosts`, unless both lists are empty or `bind_host` is a loopback address.
   Task<Result<Listener>> listen();
 
   // These work before and during `run`, and return false if nothing has changed. Removing a host
@@ -122,6 +126,7 @@ class BasicPeerSet {
                            const MetricsWriter::Labels& /*labels*/) const {}
 
   Self self_;
+  std::shared_ptr<detail::Introduction> introduction_;  // null until `listen` has succeeded
   std::set<HostPort> connected_;
   std::set<HostPort> own_entries_;  // those that have last led to this node
   Changes changed_;

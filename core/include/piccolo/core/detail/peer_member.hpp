@@ -2,6 +2,9 @@
 
 // One peer of a set: its handshake, its joins and losses, and the lookups of its name.
 
+#include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 
 #include "piccolo/core/detail/peer_dialer.hpp"
@@ -22,12 +25,7 @@ class PeerMember : public PeerDialer {
                    set.table_),
         set_(set),
         name_(name) {}
-  ~PeerMember() override {
-    leave();
-    if (set_.list_.contains(host_)) return;
-    set_.left_out_.erase(host_);
-    set_.own_entries_.erase(host_);
-  }
+  ~PeerMember() override;
   PeerMember(const PeerMember&) = delete;
   PeerMember& operator=(const PeerMember&) = delete;
 
@@ -39,10 +37,14 @@ class PeerMember : public PeerDialer {
   virtual bool is_planned(const std::error_code& error) const noexcept {
     return is_canceled(error);
   }
-  void resolved(std::span<const Endpoint> /*addresses*/) override { set_.left_out_.erase(host_); }
+  void resolved(std::span<const Endpoint> addresses) override;
   void left_out(bool is_self) override;
   // True if the host is listed, and not only the member of a group, which has no name of its own.
   bool is_listed() const noexcept { return set_.list_.is_listed(host_); }
+  // The other listed member that a server with these names proves to be, if any. The names are its
+  // identity, or its own entries, which come with an instance: see introduction.hpp.
+  std::optional<HostPort> other_member(std::span<const std::string> names,
+                                       std::optional<std::uint64_t> instance) const;
   void join();
 
  private:
@@ -54,6 +56,7 @@ class PeerMember : public PeerDialer {
   bool is_own_entry() const final { return is_entry_of(set_.options_.identity, host_); }
   // Returns why the name no longer leads to this peer.
   Task<std::string_view> until_moved();
+  void leads_elsewhere() noexcept;
   void leave() noexcept;
   void report_loss(LogLevel level, std::string_view why);
 
@@ -62,6 +65,7 @@ class PeerMember : public PeerDialer {
   Endpoint local_;
   Endpoint remote_;
   bool has_joined_ = false;
+  bool has_led_elsewhere_ = false;  // the host has resolved to another node at some time
   std::error_code last_error_;
 };
 
