@@ -214,20 +214,4 @@ TEST_CASE("sim: a guess at the size of replies is halved while long polls do not
   conformance::run(conformance::Backend::sim, start_long_polls);
 }
 
-BOTH_WORLDS("a message with all its fields may decode to more than the memory limit") {
-  RpcPair pair(
-      env,
-      {.message_bytes_max = 10'000, .memory_bytes_max = 40'000, .decoded_bytes_max = 2'000'000});
-  pair.server.on<Sparse>([](const Sparse& request) { return request.rows.size(); });
-  Sparse request;
-  request.rows.resize(1900);
-  auto counted = co_await pair.peer.call(request, 1h);
-  CHECK(counted == 1900UZ);
-  request.rows.resize(2000);
-  counted = co_await pair.peer.call(request, 1h);
-  CHECK(outcome(counted) == "bad_request");
-  CHECK(pair.log.text.contains("more than `decoded_bytes_max`"));
-  co_await pair.finish();
-}
-
 }  // namespace piccolo::service_test::busy_server

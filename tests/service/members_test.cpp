@@ -2,6 +2,9 @@
 // sandboxes. Each case is a campaign or a fixed run that fails if the set only trusts addresses and
 // TCP.
 
+#include <array>
+#include <list>
+
 #include "piccolo/rpc.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/testing.hpp"
@@ -18,8 +21,9 @@ struct Who {
 
 struct Cluster {
   PeerOptions options{7000, {{"n1", 7000}, {"n2", 7000}, {"n3", 7000}}};
-  std::set<std::string> identified;  // the nodes that have an identity
-  std::set<std::string> facts;       // what the nodes have seen
+  std::set<std::string> identified;    // the nodes that have an identity
+  std::set<std::string> facts;         // what the nodes have seen
+  std::set<std::string> answers = {};  // such as "n2:7000 is n2"
 };
 
 Task<void> keep_asking(Env& env, Cluster& cluster, const std::string& own, const HostPort& address,
@@ -27,6 +31,7 @@ Task<void> keep_asking(Env& env, Cluster& cluster, const std::string& own, const
   const Who request;
   for (Result<void> slept; slept;) {
     const Result<std::string> name = co_await peer.call(request, 1s);
+    if (name) cluster.answers.insert(fmt::format("{} is {}", address, *name));
     if (name && *name == own) cluster.facts.insert("called itself");
     if (name && cluster.options.groups.empty() && *name != address.host)
       cluster.facts.insert("mixed up");
@@ -41,7 +46,6 @@ Task<void> member(Env& env, Cluster& cluster, std::string name) {
   Result<Listener> listener = co_await peers.listen();
   if (!listener) co_return;
   rpc::Server server(env);
-  server.set_identity(options.identity);
   server.on<Who>([&](const Who&, const rpc::Caller& caller) {
     cluster.facts.insert(fmt::format("`{}` called {}", caller.identity, name));
     if (const auto self = peers.self()) cluster.facts.insert(name + " is " + self->host);
@@ -77,15 +81,127 @@ std::string campaign(Cluster& cluster, std::string_view faults, std::uint64_t se
 
 constexpr std::uint64_t many_seeds = test::sanitized ? 40 : 200;
 
-TEST_CASE("only identities keep a stale name from leading a call to another member") {
-  Cluster trusting;
-  CHECK(campaign(trusting, "names,kill", many_seeds) == "none");
-  CHECK(trusting.facts.contains("mixed up"));
+TEST_CASE("a stale name never leads a call to another member") {
+  Cluster by_default;
+  CHECK(campaign(by_default, "names,kill", many_seeds) == "none");
+  CHECK(by_default.answers ==
+        std::set<std::string>{"n1:7000 is n1", "n2:7000 is n2", "n3:7000 is n3"});
   Cluster careful{.identified = {"n1", "n2", "n3"}, .facts = {}};
   CHECK(campaign(careful, "names,kill", many_seeds) == "none");
   CHECK(careful.facts == std::set<std::string>{"`n1` called n2", "`n1` called n3", "`n2` called n1",
                                                "`n2` called n3", "`n3` called n1", "`n3` called n2",
                                                "n1 is n1", "n2 is n2", "n3 is n3"});
+}
+
+// Members that each have a list of their own, in a world without faults.
+struct Lab {
+  using Answers = std::set<std::string>;
+
+  Cluster& start(HostId host, const std::string& name, std::uint16_t port,
+                 std::vector<HostPort> hosts) {
+    Cluster& own = members.emplace_back();
+    own.options = PeerOptions(port, std::move(hosts));
+    world.start(
+        world.add_process(host, name, [&own, name](Env& env) { return member(env, own, name); }));
+    return own;
+  }
+  void run_a_minute() { CHECK(world.run_until(world.now() + 1min)); }
+
+  std::list<Cluster> members;
+  World world{1, WorldOptions()};
+};
+
+TEST_CASE("a member whose hostname is not listed keeps the name that has always led to it") {
+  Lab lab;
+  lab.world.add_name("a", {lab.world.add_host("one")});
+  lab.world.add_name("b", {lab.world.add_host("two")});
+  const HostId third = lab.world.add_host("three");
+  const std::vector<HostPort> hosts{{"a", 7000}, {"b", 7000}};
+  lab.start(1, "b", 7000, hosts);
+  lab.run_a_minute();
+  lab.world.set_hosts_of_name("a", {1});
+  const Cluster& caller = lab.start(third, "caller", 7000, hosts);
+  lab.run_a_minute();
+  CHECK(caller.answers == Lab::Answers{"b:7000 is b"});
+
+  // A name that moves for good is taken over once the member has no other one.
+  lab.world.set_hosts_of_name("b", {0});
+  lab.run_a_minute();
+  CHECK(caller.answers.contains("a:7000 is b"));
+}
+
+TEST_CASE("a member is accepted under another spelling of its name") {
+  for (const bool has_identity : {false, true}) {
+    Lab lab;
+    lab.world.add_name("n1.cluster", {lab.world.add_host("n1")});
+    Cluster& first = lab.start(0, "n1", 7000, {{"n1", 7000}, {"n2", 7000}});
+    if (has_identity) first.identified = {"n1"};
+    const Cluster& second =
+        lab.start(lab.world.add_host("n2"), "n2", 7000, {{"n1.cluster", 7000}, {"10.0.0.2", 7000}});
+    lab.run_a_minute();
+    CHECK(first.answers == Lab::Answers{"n2:7000 is n2"});
+    CHECK(second.answers == Lab::Answers{"n1.cluster:7000 is n1"});
+  }
+}
+
+TEST_CASE("a machine that has another member's hostname gives up that name") {
+  Lab lab;
+  lab.world.add_name("n1.cluster", {lab.world.add_host("first")});
+  lab.world.add_name("n2.cluster", {lab.world.add_host("n1")});
+  const std::vector<HostPort> hosts{{"n1.cluster", 7000}, {"n2.cluster", 7000}};
+  lab.start(0, "n1", 7000, hosts);
+  lab.start(1, "n2", 7000, hosts);
+  const Cluster& caller = lab.start(lab.world.add_host("third"), "caller", 7000, hosts);
+  lab.run_a_minute();
+  CHECK(caller.answers == Lab::Answers{"n1.cluster:7000 is n1", "n2.cluster:7000 is n2"});
+}
+
+Task<void> copy_bytes(Stream& from, Stream& to) {
+  std::array<char, 1000> buffer{};
+  for (Result<void> written; written;) {
+    const auto got = co_await from.read_some(std::as_writable_bytes(std::span(buffer)));
+    if (got.value_or(0) == 0) co_return;
+    written = co_await to.write_text({buffer.data(), *got});
+  }
+}
+
+Task<void> forward_stream(Env& env, HostPort target, Stream client) {
+  Result<Stream> server = co_await env.network.connect(target);
+  if (server) co_await race(env.executor, copy_bytes(client, *server), copy_bytes(*server, client));
+}
+
+void start_forwarder(World& world, HostId host, std::uint16_t port, const HostPort& target) {
+  world.start(world.add_process(host, fmt::format("to{}-{}", host, port), [=](Env& env) {
+    return serve_connections(env, env.network.listen(port).value(),
+                             std::bind_front(&forward_stream, std::ref(env), target));
+  }));
+}
+
+TEST_CASE("a forwarder cannot make a member answer for another one, not even to itself") {
+  Lab lab;
+  const std::vector<HostPort> hosts{{"127.0.0.1", 7001}, {"127.0.0.1", 7002}, {"127.0.0.1", 7003}};
+  start_forwarder(lab.world, lab.world.add_host("only"), 7002, hosts[0]);
+  const Cluster& first = lab.start(0, "first", 7001, hosts);
+  const Cluster& third = lab.start(0, "third", 7003, hosts);
+  lab.run_a_minute();
+  CHECK(first.answers == Lab::Answers{"127.0.0.1:7003 is third"});
+  CHECK(third.answers == Lab::Answers{"127.0.0.1:7001 is first"});
+}
+
+TEST_CASE("members that each list themselves as the loopback accept each other") {
+  Lab lab;
+  const HostPort own("127.0.0.1", 7000);
+  for (const char* name : {"n1", "n2"}) {
+    const HostId host = lab.world.add_host(name);
+    // A tunnel, which ends on the loopback at both sides.
+    start_forwarder(lab.world, host, 7001, {host == 0 ? "n2" : "n1", 7002});
+    start_forwarder(lab.world, host, 7002, own);
+    lab.start(host, name, 7000, {own, {"127.0.0.1", 7001}});
+  }
+  const Cluster& remote = lab.start(lab.world.add_host("n3"), "n3", 8000, {own, {"n1", 7000}});
+  lab.run_a_minute();
+  CHECK(lab.members.front().answers == Lab::Answers{"127.0.0.1:7001 is n2"});
+  CHECK(remote.answers == Lab::Answers{"n1:7000 is n1"});
 }
 
 TEST_CASE("members with and without an identity connect to each other") {
@@ -162,27 +278,24 @@ TEST_CASE(
   CHECK(losses_of_writer(100'000, [](World&) {}).empty());
 }
 
-TEST_CASE(
-    "a host is lost when its name has been gone for some time, but not after half an answer") {
+TEST_CASE("a connected host outlasts any denial of its name, and half an answer for a while") {
   const auto with_name = [](NameTrouble::What what, Duration time) {
     return losses_of_writer(
         1, [=](World& world) { world.inject(NameTrouble{1, what}).heal_at(world.now() + time); });
   };
-  CHECK(with_name(NameTrouble::What::unknown, 2s).empty());
-  CHECK(with_name(NameTrouble::What::unknown, 10s).size() == 1);
+  CHECK(with_name(NameTrouble::What::unknown, 5min).empty());
   CHECK(with_name(NameTrouble::What::unanswered, 5min).empty());
   CHECK(with_name(NameTrouble::What::no_ipv4, 50s).empty());
   CHECK(!with_name(NameTrouble::What::no_ipv4, 2min).empty());
 }
 
-BOTH_WORLDS("a set that may not climb waits for its own port") {
+BOTH_WORLDS("by default, a set waits for its own port") {
   Listener taken = any_port(env);
   const std::uint16_t port = taken.local_endpoint().port;
   Watched log(env);
   PeerOptions options;
   options.discovery.bind_port = port;
   options.timing.retry = options.timing.retry_max = 1ms;
-  options.climbs_to_free_port = false;
   PeerSet peers(log.env, options);
   const auto first =
       co_await race(env.executor, peers.listen(), log.until_logged("Waiting for a free port"));

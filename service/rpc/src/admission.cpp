@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "piccolo/core/with_timeout.hpp"
+#include "stream_memory.hpp"
 
 namespace piccolo::rpc::detail {
 namespace {
@@ -98,19 +99,24 @@ Admission::Ticket::~Ticket() {
   abandon();
   admission_.encoded_bytes_ -= encoded_bytes_;
   admission_.decoded_bytes_ -= decoded_bytes_;
+  if (decoded_bytes_ > small_message_bytes) --admission_.large_requests_;
   if (state_ == State::waiting) admission_.queue_.erase(place_);
-  if (state_ == State::running) {
-    admission_.reserved_bytes_ -= method_.reply_estimate;
-    admission_.running_bytes_ -= encoded_bytes_;
-    --admission_.running_;
-    --account_.running_;
-    --method_.running;
-  } else {
-    --admission_.not_running_;
-  }
-  if (admission_.starting_ == this) admission_.starting_ = nullptr;
+  if (state_ == State::running) stop_running();
+  --admission_.not_running_;
   admission_.input_freed();
   admission_.work_changed();
+}
+
+void Admission::Ticket::stop_running() noexcept {
+  PICCOLO_ASSERT(state_ == State::running, "only a request that runs can stop");
+  state_ = State::received;
+  admission_.reserved_bytes_ -= method_.reply_estimate;
+  admission_.running_bytes_ -= encoded_bytes_;
+  --admission_.running_;
+  ++admission_.not_running_;
+  --account_.running_;
+  --method_.running;
+  if (admission_.starting_ == this) admission_.starting_ = nullptr;
 }
 
 void Admission::Ticket::abandon() noexcept {
@@ -154,8 +160,24 @@ Task<bool> Admission::Ticket::wait_for_turn(std::uint32_t timeout_ms) {
   co_return false;
 }
 
+// The requests in the queue may hold much of the memory, and only free it once they have run. So
+// they cannot take away from the half for work, and one large request can always be decoded.
+std::size_t Admission::Ticket::room() const noexcept {
+  const Admission& all = admission_;
+  if (all.large_requests_ == 0 || method_.is_long_poll) return SIZE_MAX;
+  return std::max({small_message_bytes, left_of(all.half_, all.decoded_bytes_),
+                   left_of(all.options_.memory_bytes_max, all.memory_bytes())});
+}
+
+void Admission::Ticket::postpone(std::size_t bytes) noexcept {
+  needed_room_ = room_for_next_attempt(needed_room_, bytes);
+  stop_running();
+  admission_.work_changed();
+}
+
 void Admission::Ticket::decoded(std::size_t bytes) noexcept {
   decoded_bytes_ = bytes;
+  if (bytes > small_message_bytes) ++admission_.large_requests_;
   admission_.decoded_bytes_ += bytes;
   if (admission_.starting_ != this) return;
   admission_.starting_ = nullptr;
@@ -200,7 +222,7 @@ bool Admission::may_start(const Ticket& ticket) const noexcept {
   const Account& account = ticket.account_;
   if (running_ >= running_max_ || decoded_bytes_ >= half_ ||
       account.running_ >= options_.requests_per_connection_max ||
-      account.connection_.is_congested())
+      account.connection_.is_congested() || ticket.needed_room_ > ticket.room())
     return false;
   // A limit that the user has chosen also counts the request that is about to start.
   if (sheds_load() && running_ > 0 && running_bytes_ + ticket.encoded_bytes_ > half_) return false;

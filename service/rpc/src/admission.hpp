@@ -6,6 +6,9 @@
 // which is decoded requests and replies, has the other half. Work ends without more input, so
 // the two cannot deadlock.
 //
+// The size of a decoded request is only known while it is decoded. It may take whatever is free of
+// the whole limit. If that is too little, the request goes back into the queue.
+//
 // The size of a reply is only known afterwards, so each running handler reserves an estimate.
 // Until several large replies have confirmed it, that is only a guess, and it holds a call back for
 // a short time at most.
@@ -87,7 +90,12 @@ class Admission final : private Timer {
     // Returns false if the server sheds load, and the request should be refused. It also ends when
     // the task is canceled.
     Task<bool> wait_for_turn(std::uint32_t timeout_ms);
+    // How much memory the decoded request may take now.
+    std::size_t room() const noexcept;
     void decoded(std::size_t bytes) noexcept;
+    // Instead of `decoded`, if decoding has stopped at this size for lack of room. Then call
+    // `try_start` again.
+    void postpone(std::size_t bytes) noexcept;
     void replied(std::size_t bytes) noexcept;
     void abandon() noexcept;  // the caller no longer waits
     bool is_abandoned() const noexcept { return is_abandoned_; }
@@ -96,11 +104,14 @@ class Admission final : private Timer {
     friend class Admission;
     using Queue = std::list<Ticket*, block_pool::Allocator<Ticket*>>;
 
+    void stop_running() noexcept;
+
     Admission& admission_;
     Account& account_;
     Method& method_;
     const std::size_t encoded_bytes_;
     std::size_t decoded_bytes_ = 0;
+    std::size_t needed_room_ = 0;  // before it is worth decoding the request again
     enum class State : std::uint8_t { received, waiting, running } state_ = State::received;
     bool is_abandoned_ = false;
     bool is_overdue_ = false;  // it has waited so long that no guess may hold it back
@@ -151,6 +162,7 @@ class Admission final : private Timer {
   const Account* overdrawing_ = nullptr;
 
   std::size_t decoded_bytes_ = 0;
+  std::size_t large_requests_ = 0;  // those with a large part of `decoded_bytes_`
   std::size_t output_bytes_ = 0;
   std::size_t reserved_bytes_ = 0;
   std::size_t running_bytes_ = 0;  // the part of `encoded_bytes_` whose handlers run

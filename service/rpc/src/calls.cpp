@@ -5,7 +5,6 @@
 
 #include "caller_channel.hpp"
 #include "errors.hpp"
-#include "piccolo/core/detail/peer_member.hpp"
 
 namespace piccolo::rpc::detail {
 
@@ -71,7 +70,7 @@ Link::Link(CallQueue& queue, const Options& options, Stream stream, bool is_wrap
     : queue_(queue),
       status_(status),
       connection_(queue.env, options, std::move(stream), *this, false, is_wrapped,
-                  queue.own_identity) {
+                  {.identity = queue.own_identity}) {
   queue.link = this;
 }
 
@@ -133,11 +132,10 @@ void Link::give_up(std::uint64_t id) noexcept {
 
 // Nothing has been sent yet apart from the hello, so a wrong server never sees a request.
 void Link::opened() {
-  const std::string& theirs = queue_.server_identity = connection_.theirs().identity;
-  if (!theirs.empty() && !queue_.own_identity.empty()) {
-    if (queue_.checks_identity && !piccolo::detail::is_entry_of(theirs, queue_.address))
-      return connection_.close(wrong_member);
-    if (theirs == queue_.own_identity) return connection_.close(own_identity);
+  queue_.server_identity = connection_.theirs().identity;
+  if (queue_.check_server) {
+    if (const std::error_code why = queue_.check_server(connection_.theirs()))
+      return connection_.close(why);
   }
   status_.opened_at = queue_.env.clock.now();
   status_.changed.notify();

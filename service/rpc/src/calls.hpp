@@ -3,6 +3,7 @@
 // The calls of a peer: those that wait for room, and those on each of its connections.
 
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <optional>
@@ -20,6 +21,9 @@ class Call;
 class CallerChannel;
 class Link;
 
+// Returns why the server with this hello must be refused, or no error.
+using ServerCheck = std::function<std::error_code(const Hello&)>;
+
 struct CallQueue {
   using Calls = std::list<Call*, block_pool::Allocator<Call*>>;
 
@@ -32,10 +36,10 @@ struct CallQueue {
   Env& env;
   const HostPort& address;
   std::string own_identity;
-  std::string server_identity;   // from its latest hello
-  bool checks_identity = false;  // a server with an identity must be the member at `address`
-  Link* link = nullptr;          // the one that takes new calls
-  Calls waiting;                 // oldest first
+  std::string server_identity;  // from its latest hello
+  ServerCheck check_server;     // null outside of a peer set
+  Link* link = nullptr;         // the one that takes new calls
+  Calls waiting;                // oldest first
   std::list<CallerChannel*> waiting_streams;
   piccolo::detail::OverloadOrder order;
   std::uint64_t last_id = 0;

@@ -49,7 +49,7 @@ class ByteQueue {
 class Channel : public MessagePipe {
  public:
   Channel(const Options& how, StreamAccount& account, CallCounts& counts, bool is_served) noexcept
-      : MessagePipe(how),
+      : MessagePipe(how, is_served ? Receiver::server : Receiver::client),
         account_(account),
         charge_(account, is_served),
         counts_(counts),

@@ -74,7 +74,7 @@ std::uint32_t whole_milliseconds(Duration time) noexcept {
 }
 
 Connection::Connection(Env& env, const Options& options, Stream stream, Owner& owner,
-                       bool is_server, bool is_wrapped, const std::string& identity)
+                       bool is_server, bool is_wrapped, Hello own)
     : env_(env),
       options_(options),
       stream_(std::move(stream)),
@@ -85,13 +85,13 @@ Connection::Connection(Env& env, const Options& options, Stream stream, Owner& o
       input_(first_input_bytes),
       tick_(options.silence_timeout / ticks_per_silence) {
   const std::size_t requests = is_server ? options.requests_per_connection_max : 0;
-  outbox_.add(Hello{
-      .silence_ms = whole_milliseconds(options.silence_timeout),
-      .message_bytes_max = static_cast<std::uint32_t>(options.message_bytes_max),
-      .requests_max = static_cast<std::uint32_t>(std::min<std::size_t>(requests, UINT32_MAX)),
-      .features =
-          static_cast<std::uint8_t>(feature_streams | (identity.empty() ? 0 : feature_identity)),
-      .identity = identity});
+  own.silence_ms = whole_milliseconds(options.silence_timeout);
+  own.message_bytes_max = static_cast<std::uint32_t>(options.message_bytes_max);
+  own.requests_max = static_cast<std::uint32_t>(std::min<std::size_t>(requests, UINT32_MAX));
+  own.features = feature_streams;
+  if (!own.identity.empty()) own.features |= feature_identity;
+  if (!own.entries.empty()) own.features |= feature_entries;
+  outbox_.add(own);
 }
 
 Connection::~Connection() { disarm(); }

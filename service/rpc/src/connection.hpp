@@ -46,9 +46,10 @@ class Connection final : private Timer {
     ~Owner() = default;
   };
 
-  // With `is_wrapped`, reports cannot decode the bytes, so it logs the frames.
+  // With `is_wrapped`, reports cannot decode the bytes, so it logs the frames. `own` says who
+  // this side is, and the connection fills in the rest of that hello.
   Connection(Env& env, const Options& options, Stream stream, Owner& owner, bool is_server,
-             bool is_wrapped, const std::string& identity);
+             bool is_wrapped, Hello own);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;

@@ -71,10 +71,8 @@ std::error_code stream_error_of(const Frame& frame) noexcept {
 }
 
 std::string_view why_undecodable(const DecodeBudget& budget) noexcept {
-  if (budget.lacks_too_many_fields())
-    return "it decodes to more than `memory_bytes_max`, mostly for fields that it lacks";
   return budget.is_exceeded()
-             ? "it decodes to more than `memory_bytes_max`, and more than `decoded_bytes_max`"
+             ? "it decodes to more than `memory_bytes_max`; send less at once, or raise that limit"
              : "use the same fields on both sides";
 }
 

@@ -2,10 +2,11 @@
 
 // The frames that a connection has not written yet.
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -36,10 +37,11 @@ class Outbox {
 
   // Removes a request or a reply. Returns false if it has been taken.
   bool withdraw(std::uint64_t id) noexcept {
-    const auto found = std::ranges::find(frames_, id, &Queued::id);
-    if (id == 0 || found == frames_.end()) return false;
-    bytes_ -= found->bytes.size();
-    frames_.erase(found);
+    const auto found = by_id_.find(id);
+    if (found == by_id_.end()) return false;
+    bytes_ -= found->second->bytes.size();
+    frames_.erase(found->second);
+    by_id_.erase(found);
     return true;
   }
 
@@ -62,16 +64,29 @@ class Outbox {
     bool is_of_streams = false;
   };
 
-  void push(Queued frame) { bytes_ += frames_.emplace_back(std::move(frame)).bytes.size(); }
+  using Frames = std::list<Queued, block_pool::Allocator<Queued>>;
+  using Index = std::map<std::uint64_t, Frames::iterator, std::less<>,
+                         block_pool::Allocator<std::pair<const std::uint64_t, Frames::iterator>>>;
+
+  // Changes nothing if it throws std::bad_alloc.
+  void push(Queued frame) {
+    Frames added;
+    const auto place = added.insert(added.end(), std::move(frame));
+    if (place->id != 0) by_id_.emplace_hint(by_id_.end(), place->id, place);
+    bytes_ += place->bytes.size();
+    frames_.splice(frames_.end(), added);
+  }
   std::string pop() noexcept {
     std::string first = std::move(frames_.front().bytes);
     if (frames_.front().is_of_streams) has_stream_frames_ = false;
+    by_id_.erase(frames_.front().id);
     frames_.pop_front();
     bytes_ -= first.size();
     return first;
   }
 
-  std::list<Queued, block_pool::Allocator<Queued>> frames_;
+  Frames frames_;
+  Index by_id_;  // the frames that can be withdrawn; thousands of calls can be canceled at once
   std::size_t bytes_ = 0;
   bool has_stream_frames_ = false;
 };

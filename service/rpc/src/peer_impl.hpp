@@ -33,9 +33,9 @@ class Peer::Impl : public std::enable_shared_from_this<Impl> {
   void end_forever() noexcept;
 
   // For the following connections.
-  void set_identities(const std::string& own, bool checks_server) {
+  void set_identities(const std::string& own, detail::ServerCheck check_server) {
     queue_.own_identity = own;
-    queue_.checks_identity = checks_server;
+    queue_.check_server = std::move(check_server);
   }
   const std::string& server_identity() const noexcept { return queue_.server_identity; }
 

@@ -2,6 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <optional>
+#include <ranges>
+#include <string>
+#include <vector>
+
 #include "access.hpp"
 #include "errors.hpp"
 #include "peer_impl.hpp"
@@ -33,20 +38,37 @@ class RpcMember final : public piccolo::detail::PeerMember {
  private:
   Task<std::error_code> converse(Stream& stream) override {
     Peer::Impl& peer = detail::Access::of(peer_);
-    peer.set_identities(options_.identity, is_listed());
+    peer.set_identities(options_.identity, std::bind_front(&RpcMember::check_server, this));
     const std::error_code why =
         co_await peer.use(std::move(stream), options_.wrap != nullptr, tasks_, opened_);
     has_met_self_ = why == detail::own_identity;
     if (why == detail::wrong_member) keeps_claim_ = false;  // the addresses are another member's
     co_return why;
   }
+  std::error_code check_server(const detail::Hello& server) {
+    const std::string& own = options_.identity;
+    if (!own.empty() && !server.identity.empty()) {
+      found_member_ = server.identity;
+      if (is_listed() && !piccolo::detail::is_entry_of(server.identity, host_))
+        return detail::wrong_member;
+      return server.identity == own ? detail::own_identity : std::error_code();
+    }
+    if (!is_listed()) return {};
+    const auto entries =
+        std::ranges::to<std::vector<std::string>>(std::views::split(server.entries, ' '));
+    const std::optional<HostPort> other = server.identity.empty()
+                                              ? other_member(entries, server.instance)
+                                              : other_member({&server.identity, 1}, std::nullopt);
+    if (!other) return {};
+    found_member_ = other->to_string();
+    return detail::wrong_member;
+  }
   std::string cause_text(const std::error_code& error) const override {
     if (error == detail::wrong_member)
       return fmt::format(
           "the member there is {:?}, so either the name is out of date, or that member's "
-          "`identity` "
-          "is not its entry in `hosts`",
-          detail::Access::of(peer_).server_identity());
+          "`identity` must be set to its entry in `hosts`",
+          found_member_);
     return PeerMember::cause_text(error).append(detail::explanation_of(error));
   }
   bool is_planned(const std::error_code& error) const noexcept override {
@@ -65,13 +87,6 @@ class RpcMember final : public piccolo::detail::PeerMember {
   }
 
   void opened() {
-    const bool is_unchecked =
-        !options_.identity.empty() && detail::Access::of(peer_).server_identity().empty();
-    if (is_unchecked && !std::exchange(has_warned_, true))
-      env_.log.warn(
-          "Peer [{}] has no identity, so it cannot be told from another member; call "
-          "`set_identity` of its server",
-          host_);
     join();
     if (each_ && !std::exchange(runs_each_, true)) tasks_.spawn(run_each());
     has_joined_again_ = true;
@@ -94,7 +109,7 @@ class RpcMember final : public piccolo::detail::PeerMember {
   const PeerSet::Each& each_;
   const PeerOptions& options_;
   const std::function<void()> opened_ = [this] { opened(); };
-  bool has_warned_ = false;  // that its server has no identity
+  std::string found_member_;  // for the log, if the server is the wrong member
   bool runs_each_ = false;
   bool has_joined_again_ = false;
   Scope tasks_;

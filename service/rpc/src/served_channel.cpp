@@ -46,7 +46,13 @@ ServedChannel::~ServedChannel() {
   --served_.streams;
 }
 
+std::size_t ServedChannel::room() const noexcept {
+  return served_.stream_admission.room_beside(served_.stream_memory.bytes.running -
+                                              charge_.bytes());
+}
+
 void ServedChannel::decoded(bool is_valid, const DecodeBudget& budget) {
+  if (is_postponed) return postpone(budget.used());
   is_admitted = is_valid;
   if (is_valid) {
     charge_.add(budget.used());
@@ -148,8 +154,8 @@ Frame ServedChannel::last_frame_for(const Result<void>& outcome) {
   return served_.refusal(*caller, id_, name_, Error::handler_failed, error_name(outcome.error()));
 }
 
-// Returns the last frame.
-Task<Frame> ServedChannel::run_handler() {
+// Returns the last frame, or nothing if the request has lacked room and must wait again.
+Task<std::optional<Frame>> ServedChannel::run_handler() {
   bool may_start = !interruption_ && try_start();
   if (!may_start && !interruption_) may_start = co_await wait_for_memory();
   if (!may_start || interruption_) co_return error_frame(id_, Error::shutting_down);
@@ -171,6 +177,10 @@ Task<Frame> ServedChannel::run_handler() {
   received_.release();
   end_guess();
   if (interruption_) fiber->retract_cancel();
+  if (std::exchange(is_postponed, false)) {
+    charge_.hold_back();
+    co_return std::nullopt;
+  }
   if (exception) served_.handler_threw(*caller, name_, exception);
   if (exception || why_closed_ || fiber->cancel_requested())
     co_return error_frame(id_, Error::handler_failed);
@@ -183,7 +193,9 @@ Task<void> ServedChannel::run(std::uint32_t timeout_ms) {
   Fiber* const fiber = co_await this_fiber();
   std::optional<Deadline> deadline;
   if (timeout_ms > 0) deadline.emplace(*fiber, clock, std::chrono::milliseconds(timeout_ms));
-  const Frame last = co_await run_handler();
+  std::optional<Frame> outcome;
+  while (!outcome) outcome = co_await run_handler();
+  const Frame last = *outcome;
   if (!fiber->cancel_requested()) finish_with(last);
   while (!why_closed_ && !fiber->cancel_requested()) co_await writable_.wait();
   if (!why_closed_) {

@@ -51,6 +51,7 @@ Task<void> Server::Impl::run(Listener listener, Duration grace) {
   Env& env = served.env;
   is_running_ = true;
   served.grace = grace;
+  served.introduction = piccolo::detail::Introduction::of(listener);
   env.log.info("Serving RPC on [{}]", listener.local_endpoint());
   ServeOptions options;
   if (wrap_) options.wrap = std::cref(wrap_);
@@ -67,7 +68,8 @@ Task<void> Server::Impl::run(Listener listener, Duration grace) {
 
 Task<void> Server::Impl::serve(Stream stream) {
   Task<Result<void>> drain_notice = until_draining(stream);
-  detail::Session session(served, std::move(stream), wrap_ != nullptr);
+  detail::Hello own = served.introduce(stream);
+  detail::Session session(served, std::move(stream), wrap_ != nullptr, std::move(own));
   co_await session.run(std::move(drain_notice));
 }
 
@@ -119,6 +121,18 @@ void detail::Served::add(std::string_view name, Method method) {
   method.counts = &counts.of(name);
   method.counts->is_stream = method.stream_handler != nullptr;
   methods.emplace(name, std::move(method));
+}
+
+detail::Hello detail::Served::introduce(const Stream& stream) const {
+  const std::shared_ptr<const piccolo::detail::Introduction> member = introduction.lock();
+  if (!identity.empty() || !member) return {.identity = identity};
+  if (!member->identity().empty()) return {.identity = member->identity()};
+  std::string entries;
+  for (const HostPort& each : member->entries_for(stream.local_endpoint()))
+    entries.append(entries.empty() ? "" : " ").append(each.to_string());
+  // A client would refuse this server under an entry that was left out, so it gets all or none.
+  if (entries.size() > piccolo::detail::identity_bytes_max) return {};
+  return {.entries = std::move(entries), .instance = member->instance()};
 }
 
 void Server::set_identity(std::string identity) {

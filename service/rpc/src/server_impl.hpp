@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -15,6 +16,7 @@
 #include "decoded_messages.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/detail/introduction.hpp"
 #include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/rpc/server.hpp"
@@ -39,6 +41,8 @@ struct Served {
                      const std::exception_ptr& exception) const;
   void add(std::string_view name, Method method);
   void warn_of_stalled_messages();
+  // The part of the hello that tells the client of this stream who the server is.
+  Hello introduce(const Stream& stream) const;
 
   Env& env;
   const Options options;
@@ -51,6 +55,7 @@ struct Served {
                                    [this] { warn_of_stalled_messages(); }};
   std::size_t guessed_stream_bytes = 0;  // the part of `stream_memory` that is only reserved
   std::string identity;
+  std::weak_ptr<const piccolo::detail::Introduction> introduction;  // that of the listener
   Duration grace{0};
   CallTable counts;
   std::size_t sessions = 0;
@@ -84,6 +89,7 @@ class ServedChannel final : public Channel,
   bool try_pop(std::size_t decoded_bytes) override;
 
  private:
+  std::size_t room() const noexcept override;
   void decoded(bool is_valid, const DecodeBudget& budget) override;
   void failed(const std::error_code& error) noexcept override { interrupt(error); }
   void closed() noexcept override {
@@ -100,7 +106,7 @@ class ServedChannel final : public Channel,
   void end_guess() noexcept;
   void doubt_guess() noexcept;
   Task<bool> wait_for_memory();
-  Task<Frame> run_handler();
+  Task<std::optional<Frame>> run_handler();
   Frame last_frame_for(const Result<void>& outcome);
 
   Served& served_;
@@ -116,7 +122,7 @@ class ServedChannel final : public Channel,
 
 class Session final : private Connection::Owner {
  public:
-  Session(Served& served, Stream stream, bool is_wrapped);
+  Session(Served& served, Stream stream, bool is_wrapped, Hello own);
   ~Session();
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
@@ -128,18 +134,21 @@ class Session final : private Connection::Owner {
  private:
   struct Request final : Incoming {
     Request(Session& session, const Frame& frame, Methods::value_type& named);
+    std::size_t room() const noexcept override { return ticket.room(); }
     void decoded(bool is_valid, const DecodeBudget& budget) override;
 
     const std::uint64_t id;
     const std::string& name;
     const AnyHandler& handler;
+    const bool is_long_poll;
     CallCounts& counts;
     Admission::Ticket ticket;
     Fiber* fiber = nullptr;    // once its task runs
     std::string_view why_bad;  // if it could not be decoded
     bool is_shed = false;      // it could not start soon
   };
-  using Requests = std::list<Request, block_pool::Allocator<Request>>;
+  using Requests = std::map<std::uint64_t, Request, std::less<>,
+                            block_pool::Allocator<std::pair<const std::uint64_t, Request>>>;
 
   void opened() override { caller_.identity = connection_.theirs().identity; }
   bool received(const Frame& frame) override;
@@ -159,7 +168,7 @@ class Session final : private Connection::Owner {
   void admit_stream(const Frame& frame, Methods::value_type& named);
   Task<void> execute_stream(std::list<ServedChannel>::iterator stream, std::uint32_t timeout_ms);
   void finish_if_drained() noexcept;
-  Task<void> execute(Requests::iterator request, std::uint32_t timeout_ms);
+  Task<void> execute(Requests::iterator place, std::uint32_t timeout_ms);
   Frame answer_to(const Request& request, const Result<std::string>& reply);
 
   Served& served_;
@@ -167,8 +176,7 @@ class Session final : private Connection::Owner {
   Caller caller_;
   Admission::Account account_;
   StreamAccount stream_account_;
-  Requests requests_;
-  std::map<std::uint64_t, Request*> long_polls_;  // there can be very many
+  Requests requests_;  // by id; with long polls, there can be very many
   std::list<ServedChannel> streams_;
   std::uint64_t last_id_ = 0;
   Changes has_request_;

@@ -44,6 +44,7 @@ Session::Request::Request(Session& session, const Frame& frame, Methods::value_t
     : id(frame.id),
       name(named.first),
       handler(named.second.handler),
+      is_long_poll(named.second.is_long_poll),
       counts(*named.second.counts),
       ticket(session.account_, named.second, frame.body.size()) {
   body = frame.body;
@@ -52,14 +53,15 @@ Session::Request::Request(Session& session, const Frame& frame, Methods::value_t
 }
 
 void Session::Request::decoded(bool is_valid, const DecodeBudget& budget) {
+  if (is_postponed) return ticket.postpone(budget.used());
   ticket.decoded(is_valid ? budget.used() : 0);
   if (!is_valid) why_bad = why_undecodable(budget);
 }
 
-Session::Session(Served& served, Stream stream, bool is_wrapped)
+Session::Session(Served& served, Stream stream, bool is_wrapped, Hello own)
     : served_(served),
       connection_(served.env, served.options, std::move(stream), *this, true, is_wrapped,
-                  served.identity),
+                  std::move(own)),
       caller_{connection_.remote(), &connection_.stream()},
       account_(served.admission, connection_),
       stream_account_(served.stream_memory),
@@ -101,7 +103,7 @@ Task<void> Session::run(Task<Result<void>> drain_notice) {
   served_.env.log.log(is_usual ? LogLevel::debug : served_.level_of(why.message()),
                       "Closed the connection from [{}]: {}{}", caller_.address, in_words(why),
                       explanation_of(why));
-  for (Request& each : requests_) each.ticket.abandon();
+  for (auto& [id, each] : requests_) each.ticket.abandon();
   connection_.channels.close_after(0, std::make_error_code(std::errc::connection_reset));
   tasks_.cancel();
   co_await tasks_.join();
@@ -166,16 +168,9 @@ void Session::cancel(std::uint64_t id) noexcept {
   if (Channel* const stream = connection_.channels.find(id))
     return stream->close(std::make_error_code(std::errc::operation_canceled));
   connection_.withdraw(id);
-  Request* request = nullptr;
-  if (const auto poll = long_polls_.find(id); poll != long_polls_.end()) {
-    request = poll->second;
-  } else {
-    served_.admission.caller_gave_up();
-    // The ids rise, and long polls are the older requests.
-    const auto found = std::find_if(requests_.rbegin(), requests_.rend(),
-                                    [id](const Request& each) { return each.id <= id; });
-    if (found != requests_.rend() && found->id == id) request = &*found;
-  }
+  const auto found = requests_.find(id);
+  Request* const request = found != requests_.end() ? &found->second : nullptr;
+  if (request == nullptr || !request->is_long_poll) served_.admission.caller_gave_up();
   if (request == nullptr || request->ticket.is_abandoned()) return;
   request->ticket.abandon();
   if (request->fiber != nullptr) request->fiber->request_cancel();
@@ -197,8 +192,7 @@ void Session::admit(const Frame& frame) {
     return refuse(frame, Error::overloaded, "at `requests_per_connection_max`");
   if (served_.admission.awaited() >= options.requests_max)
     return refuse(frame, Error::overloaded, "at `requests_max`");
-  const auto request = requests_.emplace(requests_.end(), *this, frame, *method);
-  if (method->second.is_long_poll) long_polls_.emplace(frame.id, &*request);
+  const auto request = requests_.try_emplace(requests_.end(), frame.id, *this, frame, *method);
   tasks_.spawn(execute(request, frame.timeout_ms));
 }
 
@@ -232,7 +226,8 @@ void Session::refuse(const Frame& frame, Error error, std::string_view why) {
   connection_.send(served_.refusal(caller_, frame.id, frame.name, error, why));
 }
 
-Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms) {
+Task<void> Session::execute(Requests::iterator place, std::uint32_t timeout_ms) {
+  Request* const request = &place->second;
   Fiber* const fiber = co_await this_fiber();
   request->fiber = fiber;
   Admission::Ticket& ticket = request->ticket;
@@ -243,17 +238,19 @@ Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms
     std::optional<Deadline> deadline;
     if (timeout_ms > 0)
       deadline.emplace(*fiber, served_.env.clock, std::chrono::milliseconds(timeout_ms));
-    if (!ticket.is_abandoned() && !ticket.try_start()) {
-      const bool has_turn = co_await ticket.wait_for_turn(timeout_ms);
-      request->is_shed = !has_turn;
+    Result<std::string> reply;
+    for (bool is_due = true; is_due; is_due = std::exchange(request->is_postponed, false)) {
+      if (!ticket.is_abandoned() && !ticket.try_start()) {
+        const bool has_turn = co_await ticket.wait_for_turn(timeout_ms);
+        request->is_shed = !has_turn;
+      }
+      reply = failure(std::errc::operation_canceled);
+      if (!ticket.is_abandoned() && !fiber->cancel_requested() && !request->is_shed)
+        reply = co_await request->handler(*request);
     }
-    Result<std::string> reply = failure(std::errc::operation_canceled);
-    if (!ticket.is_abandoned() && !fiber->cancel_requested() && !request->is_shed)
-      reply = co_await request->handler(*request);
     if (reply) ticket.replied(reply->size());
     if (!reply && deadline && deadline->expired() && is_canceled(reply.error())) {
-      if (!ticket.is_abandoned() && !long_polls_.contains(request->id))
-        served_.admission.caller_gave_up();
+      if (!ticket.is_abandoned() && !request->is_long_poll) served_.admission.caller_gave_up();
       reply = failure(std::errc::timed_out);
     }
     if (!ticket.is_abandoned() && connection_.is_open()) {
@@ -268,8 +265,7 @@ Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms
   request->counts.add(served_.env.clock.now() - began, error);
   const std::uint64_t id = request->id;
   const std::string& name = request->name;
-  long_polls_.erase(id);
-  requests_.erase(request);
+  requests_.erase(place);
   if (exception) connection_.send(error_frame(id, Error::handler_failed));
   finish_if_drained();
   buffers_changed();

@@ -48,9 +48,15 @@ bool StreamAdmission::has_room_to_wait(const StreamAccount& account,
          memory_.bytes.held_back + request_bytes <= limit_ / 4;
 }
 
+std::size_t StreamAdmission::room_beside(std::size_t held) const noexcept {
+  if (held < limit_ / modest_stream_share) return SIZE_MAX;
+  return std::max(small_message_bytes, left_of(limit_, held));
+}
+
 bool StreamAdmission::may_start(const Applicant& applicant) const noexcept {
   const std::size_t total = memory_.bytes.running;
   const std::size_t own = applicant.account_.bytes.running;
+  if (applicant.needed_room_ > room_beside(total)) return false;
   if (own < limit_ / modest_stream_share && total < limit_) return true;
   const std::size_t left_for_others = applicant.is_awaited() ? 0 : own;
   return total + applicant.expected_bytes() + left_for_others <= limit_ - limit_ / 4;

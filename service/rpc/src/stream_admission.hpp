@@ -10,6 +10,7 @@
 // that
 //   reads its streams in another order than it has opened them would wait forever.
 // * The last quarter is for connections that hold very little, so no client can starve the others.
+// * A stream whose request does not fit into the free memory when it is decoded waits again.
 
 #include <cstddef>
 #include <list>
@@ -37,6 +38,10 @@ class StreamAdmission final : private Timer {
 
    protected:
     ~Applicant() { leave_queue(); }
+    // Decoding its request has stopped at this size for lack of room.
+    void postpone(std::size_t bytes) noexcept {
+      needed_room_ = room_for_next_attempt(needed_room_, bytes);
+    }
 
    private:
     friend class StreamAdmission;
@@ -46,6 +51,7 @@ class StreamAdmission final : private Timer {
     StreamAdmission& admission_;
     const StreamAccount& account_;
     std::list<Applicant*>::iterator place_;
+    std::size_t needed_room_ = 0;
     bool is_queued_ = false;
   };
 
@@ -58,6 +64,8 @@ class StreamAdmission final : private Timer {
   // A request cannot stay unread without holding up the calls behind it. So if the streams that
   // wait have too many large requests, a further one must be refused.
   bool has_room_to_wait(const StreamAccount& account, std::size_t request_bytes) const noexcept;
+  // How much memory a decoded request may take while the other running streams hold so much.
+  std::size_t room_beside(std::size_t held) const noexcept;
   // Looks for a stream that can start, in a later event.
   void review() noexcept;
 

@@ -6,6 +6,7 @@
 // Each stream has a `StreamCharge`, which is part of the `StreamAccount` of its connection, which
 // is part of the `StreamMemory` of its server or client.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -18,6 +19,16 @@ namespace piccolo::rpc::detail {
 
 // The buffers of each stream can hold about this much, so only larger messages are limited.
 inline constexpr std::size_t small_message_bytes = std::size_t{16} << 10U;
+
+constexpr std::size_t left_of(std::size_t limit, std::size_t used) noexcept {
+  return limit - std::min(limit, used);
+}
+
+// How much room a request waits for after its decoding has stopped at `used`. Its full size is
+// still unknown, so the room grows by at least a quarter each time, which keeps the attempts few.
+constexpr std::size_t room_for_next_attempt(std::size_t before, std::size_t used) noexcept {
+  return std::max(used, before + before / 4);
+}
 
 struct StreamBytes {
   std::size_t running = 0;
@@ -85,16 +96,19 @@ class StreamCharge {
     account_.all.bytes.*part_ -= count;
     if (account_.all.freed) account_.all.freed();
   }
-  // From now on, its bytes are those of a running stream.
-  void start() noexcept {
-    const std::size_t count = bytes_;
-    remove(count);
-    part_ = &StreamBytes::running;
-    add(count);
-  }
+  // From now on, its bytes are those of a running stream, or again those of one that waits.
+  void start() noexcept { move_to(&StreamBytes::running); }
+  void hold_back() noexcept { move_to(&StreamBytes::held_back); }
   std::size_t bytes() const noexcept { return bytes_; }
 
  private:
+  void move_to(std::size_t StreamBytes::* part) noexcept {
+    const std::size_t count = bytes_;
+    remove(count);
+    part_ = part;
+    add(count);
+  }
+
   StreamAccount& account_;
   std::size_t StreamBytes::* part_;
   std::size_t bytes_ = 0;

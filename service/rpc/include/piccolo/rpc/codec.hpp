@@ -248,7 +248,11 @@ bool prepare_items(T& items, std::size_t count) {
   DecodeBudget* const budget = DecodeBudget::current();
   if (budget == nullptr) return true;
   constexpr std::size_t node_bytes = std::ranges::random_access_range<T> ? 0 : 4 * sizeof(void*);
-  if (!budget->charge(count * (sizeof(typename T::value_type) + node_bytes))) return false;
+  // Even an empty std::deque has a block of 512 bytes, and a table of blocks.
+  constexpr bool is_deque = node_bytes == 0 && requires { items.pop_front(); };
+  constexpr std::size_t fixed_bytes = is_deque ? 512 + 8 * sizeof(void*) : 0;
+  if (!budget->charge(fixed_bytes + count * (sizeof(typename T::value_type) + node_bytes)))
+    return false;
   if constexpr (std::ranges::contiguous_range<T> && requires { items.reserve(count); }) {
     if (budget->is_modest()) items.reserve(count);
   }
@@ -310,6 +314,10 @@ bool get(CborReader& in, T& value, unsigned depth) {
     typename T::container_type items;
     const bool is_read = detail::get(in, items, depth);
     detail::items_of(value).clear();
+    // For a moment, the items exist twice.
+    DecodeBudget* const budget = DecodeBudget::current();
+    if (budget != nullptr && !budget->charge(items.size() * sizeof(typename T::value_type)))
+      return false;
     for (auto&& item : items) value.push(std::move(item));
     return is_read;
   } else if constexpr (std::is_enum_v<T>) {

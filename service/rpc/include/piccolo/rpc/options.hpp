@@ -46,8 +46,10 @@ struct Options {
   std::size_t requests_max = unset;
   // At least four times `message_bytes_max`. Half of it is for encoded requests; beyond that, the
   // server does not read. The other half is for decoded requests, and for replies, whose sizes it
-  // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it.
-  // Streams are counted apart from calls, against the same limit. Beyond it, new streams wait.
+  // estimates from earlier ones; beyond that, requests wait. A large request may decode into all
+  // the memory that is free, and waits if that is too little. It is refused if it decodes to more
+  // than this whole limit, and to more than 64 times its size. Streams are counted apart from
+  // calls, against the same limit. Beyond it, new streams wait.
   std::size_t memory_bytes_max = std::size_t{256} << 20U;
 
   // ---- streams (streams.hpp) ----
@@ -59,10 +61,11 @@ struct Options {
   std::size_t streams_per_connection_max = 1024;
   std::size_t streams_max = 4096;
 
-  // ---- both sides ----
+  // ---- what a client receives ----
 
-  // A message may always decode to `memory_bytes_max`, or to 64 times its size. Beyond that, it is
-  // refused if it decodes to more than this, or if the fields that it lacks alone take so much.
+  // A reply, or a server's message in a stream, may always decode to `memory_bytes_max`, or to 64
+  // times its size. Beyond that, it is refused if it decodes to more than this, or if the fields
+  // that it lacks alone take so much.
   std::size_t decoded_bytes_max = std::size_t{1} << 30U;
 
   // ---- a server under overload ----

@@ -94,7 +94,7 @@ class Peer {
       co_return Result<void>();
     } else {
       static_cast<void>(&Codec<Reply>::encode);  // reports a type without an encoding
-      detail::DecodeBudget budget(limits(), bytes->size());
+      detail::DecodeBudget budget(limits(), bytes->size(), detail::Receiver::client);
       Result<Reply> reply = Codec<Reply>::decode(*bytes);
       if (!reply)
         co_return failure(

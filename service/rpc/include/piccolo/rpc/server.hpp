@@ -41,12 +41,17 @@ namespace detail {
 // A request, as the code that knows its type sees it.
 class Incoming {
  public:
+  // How much memory the decoded request may take at the moment.
+  virtual std::size_t room() const noexcept = 0;
   // `is_valid` tells a bad request from an error of the handler.
   virtual void decoded(bool is_valid, const DecodeBudget& budget) = 0;
 
   std::string body;
   const Caller* caller = nullptr;
   const Options* limits = nullptr;
+  // Set before `decoded` if the request has lacked room. Its handler is not called, and `body` is
+  // kept for the next attempt.
+  bool is_postponed = false;
 
  protected:
   ~Incoming() = default;
@@ -56,10 +61,19 @@ using AnyHandler = std::function<Task<Result<std::string>>(Incoming&)>;
 
 template <class Request>
 Result<Request> decode_request(Incoming& incoming) {
-  static_cast<void>(&Codec<Request>::encode);   // reports a type without an encoding
-  std::string body = std::move(incoming.body);  // NOLINT(misc-const-correctness): for any codec
-  DecodeBudget budget(*incoming.limits, body.size());
+  static_cast<void>(&Codec<Request>::encode);  // reports a type without an encoding
+  // A user's codec may need a string that it can change.
+  constexpr bool only_reads = requires { Codec<Request>::decode(std::as_const(incoming.body)); };
+  // NOLINTNEXTLINE(misc-const-correctness): for any codec
+  std::conditional_t<only_reads, const std::string&, std::string> body = incoming.body;
+  DecodeBudget budget(*incoming.limits, body.size(), Receiver::server, incoming.room());
   Result<Request> request = Codec<Request>::decode(body);
+  incoming.is_postponed = budget.lacks_room();
+  if (incoming.is_postponed) {
+    incoming.decoded(false, budget);
+    return failure(std::errc::not_enough_memory);
+  }
+  std::string().swap(incoming.body);
   incoming.decoded(request.has_value(), budget);
   return request;
 }
@@ -157,8 +171,8 @@ class Server {
   template <class Request, class Handler>
   void on_stream(Handler handler);
 
-  // Tells each client who this node is. Pass its `PeerOptions::identity`, before `run`. Throws
-  // std::invalid_argument if it has more than 200 bytes.
+  // Tells each client who this node is; call it before `run`. A server that runs on the listener of
+  // a peer set needs no such call. Throws std::invalid_argument if it has more than 200 bytes.
   void set_identity(std::string identity);
 
   // Serves until it is canceled, and listens again after errors. Then it drains: it closes the

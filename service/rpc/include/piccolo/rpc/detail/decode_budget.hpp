@@ -4,23 +4,33 @@
 // decode to a whole struct. It belongs to the thread, so that it also covers a user's codec that
 // calls the default one.
 //
-// There are two limits. A message that spells out all its fields can be small and still honest,
-// such as a long list of empty optionals, so its limit is generous. Fields that a message leaves
-// out did not exist in the sender's memory either, so they have a strict limit.
+// On a server, a message may take `memory_bytes_max`. Other requests may hold a part of that
+// memory, and what they leave is the request's *room*. Decoding stops as soon as it needs more
+// than that, and is repeated later.
+//
+// A client has two limits. A reply that spells out all its fields can be small and still honest,
+// such as a long list of empty optionals, so its limit is generous. Fields that a reply leaves out
+// did not exist in the sender's memory either, so they have the strict limit of a server.
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <utility>
 
 namespace piccolo::rpc::detail {
+
+enum class Receiver : std::uint8_t { server, client };
 
 class DecodeBudget {
  public:
   // `Limits` is `rpc::Options`, whose header codec.hpp must not include: see CONTRIBUTING.md.
   template <class Limits>
-  DecodeBudget(const Limits& options, std::size_t encoded_bytes) noexcept
+  DecodeBudget(const Limits& options, std::size_t encoded_bytes,
+               Receiver receiver = Receiver::server, std::size_t room = SIZE_MAX) noexcept
       : strict_limit_(std::max(options.memory_bytes_max, ordinary_growth * encoded_bytes)),
-        limit_(std::max(strict_limit_, options.decoded_bytes_max)),
+        limit_(
+            std::max(strict_limit_, receiver == Receiver::client ? options.decoded_bytes_max : 0)),
+        room_(room),
         outer_(std::exchange(current(), this)) {}
   ~DecodeBudget() { current() = outer_; }
   DecodeBudget(const DecodeBudget&) = delete;
@@ -35,7 +45,7 @@ class DecodeBudget {
   // These two return false if that is too much.
   bool charge(std::size_t bytes) noexcept {
     used_ += bytes;
-    return !is_exceeded();
+    return !is_exceeded() && used_ <= room_;
   }
   bool charge_missing_field(std::size_t bytes) noexcept {
     missing_ += bytes;
@@ -45,8 +55,11 @@ class DecodeBudget {
   std::size_t used() const noexcept { return used_; }
   // Whether the message is acceptable so far even if all its fields turn out to be missing.
   bool is_modest() const noexcept { return used_ <= strict_limit_; }
-  bool lacks_too_many_fields() const noexcept { return missing_ > strict_limit_ && !is_modest(); }
-  bool is_exceeded() const noexcept { return used_ > limit_ || lacks_too_many_fields(); }
+  bool is_exceeded() const noexcept {
+    return used_ > limit_ || (missing_ > strict_limit_ && !is_modest());
+  }
+  // Whether decoding has only stopped because the memory is in use at the moment.
+  bool lacks_room() const noexcept { return used_ > room_ && !is_exceeded(); }
 
  private:
   // So that containers of numbers or strings fit under any limit that lets their bytes in.
@@ -54,6 +67,7 @@ class DecodeBudget {
 
   const std::size_t strict_limit_;
   const std::size_t limit_;
+  const std::size_t room_;
   std::size_t used_ = 0;
   std::size_t missing_ = 0;
   DecodeBudget* const outer_;

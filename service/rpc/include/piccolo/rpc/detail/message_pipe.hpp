@@ -17,7 +17,7 @@ namespace piccolo::rpc::detail {
 
 class MessagePipe {
  public:
-  explicit MessagePipe(const Options& how) noexcept : options(how) {}
+  MessagePipe(const Options& how, Receiver side) noexcept : options(how), receiver(side) {}
   virtual ~MessagePipe() = default;
   MessagePipe(const MessagePipe&) = delete;
   MessagePipe& operator=(const MessagePipe&) = delete;
@@ -34,6 +34,7 @@ class MessagePipe {
   virtual void fail(const std::error_code& error) noexcept = 0;
 
   const Options& options;
+  const Receiver receiver;
   Changes readable;
 };
 
@@ -86,7 +87,7 @@ std::optional<Result<Message>> take_message(MessagePipe& pipe, std::string_view 
   constexpr bool takes_view = requires { Codec<Message>::decode(bytes); };
   // NOLINTNEXTLINE(misc-const-correctness): for any codec
   std::conditional_t<takes_view, std::string_view, std::string> input(bytes);
-  DecodeBudget budget(pipe.options, bytes.size());
+  DecodeBudget budget(pipe.options, bytes.size(), pipe.receiver);
   Result<Message> message = Codec<Message>::decode(input);
   if (message) {
     // The budget leaves out strings, which are no larger than their encoding.

@@ -29,6 +29,7 @@ inline constexpr std::size_t data_bytes_max = std::size_t{64} << 10U;
 inline constexpr std::size_t first_credit_bytes = std::size_t{16} << 10U;
 inline constexpr std::uint8_t feature_streams = 1;
 inline constexpr std::uint8_t feature_identity = 2;
+inline constexpr std::uint8_t feature_entries = 4;
 
 // The first frame in each direction.
 struct Hello {
@@ -38,6 +39,10 @@ struct Hello {
   std::uint32_t requests_max = 0;  // open ones on this connection; 0 from a client
   std::uint8_t features = 0;
   std::string identity = {};  // of the sender, with `feature_identity`
+  // With `feature_entries`: the own entries of a peer set's server, separated by spaces, and the
+  // random number of that node. See piccolo/core/detail/introduction.hpp.
+  std::string entries = {};
+  std::uint64_t instance = 0;
 
   bool operator==(const Hello&) const = default;
 };
@@ -89,17 +94,24 @@ inline std::string_view rpc_error_name(int code) noexcept {
 
 inline void append_hello(std::string& out, const Hello& hello) {
   const bool has_identity = (hello.features & feature_identity) != 0;
+  const bool has_entries = (hello.features & feature_entries) != 0;
   const std::size_t optional_bytes =
-      (hello.features != 0 ? 1 : 0) + (has_identity ? 1 + hello.identity.size() : 0);
+      (hello.features != 0 ? 1 : 0) + (has_identity ? 1 + hello.identity.size() : 0) +
+      (has_entries ? 1 + hello.entries.size() + sizeof hello.instance : 0);
   put_big_endian(out, protocol_name.size() + 1 + 3 * sizeof(std::uint32_t) + optional_bytes,
                  length_bytes);
   out.append(protocol_name).push_back(static_cast<char>(hello.version));
   for (const std::uint32_t each : {hello.silence_ms, hello.message_bytes_max, hello.requests_max})
     put_big_endian(out, each, sizeof each);
   if (hello.features != 0) put_big_endian(out, hello.features, 1);
-  if (!has_identity) return;
-  put_big_endian(out, hello.identity.size(), 1);
-  out += hello.identity;
+  const auto put_text = [&out](const std::string& text) {
+    put_big_endian(out, text.size(), 1);
+    out += text;
+  };
+  if (has_identity) put_text(hello.identity);
+  if (!has_entries) return;
+  put_text(hello.entries);
+  put_big_endian(out, hello.instance, sizeof hello.instance);
 }
 
 // Whether these first bytes of a stream, however few, can begin a hello.
@@ -120,11 +132,20 @@ inline std::optional<Hello> parse_hello(std::string_view bytes) {
     *each = static_cast<std::uint32_t>(big_endian(bytes.substr(0, sizeof *each)));
     bytes.remove_prefix(sizeof *each);
   }
-  hello.features = static_cast<std::uint8_t>(big_endian(bytes.substr(0, 1)));
-  if ((hello.features & feature_identity) == 0) return hello;
-  const std::size_t size = big_endian(bytes.substr(1, 1));
-  if (bytes.size() < 2 + size) return {};
-  hello.identity = bytes.substr(2, size);
+  if (bytes.empty()) return hello;
+  hello.features = static_cast<std::uint8_t>(bytes.front());
+  bytes.remove_prefix(1);
+  const auto take_text = [&bytes](std::string& text) {
+    const std::size_t size = big_endian(bytes.substr(0, 1));
+    if (bytes.size() < 1 + size) return false;
+    text = bytes.substr(1, size);
+    bytes.remove_prefix(1 + size);
+    return true;
+  };
+  if ((hello.features & feature_identity) != 0 && !take_text(hello.identity)) return {};
+  if ((hello.features & feature_entries) == 0) return hello;
+  if (!take_text(hello.entries) || bytes.size() < sizeof hello.instance) return {};
+  hello.instance = big_endian(bytes.substr(0, sizeof hello.instance));
   return hello;
 }
 
