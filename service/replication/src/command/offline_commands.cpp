@@ -72,8 +72,7 @@ void Restoration::print_result(const fs::path& directory) const {
   fmt::print(
       "`{0}` now holds a new group with one member, {1}, and the state after {2} commands. Start "
       "it with all future members in `--members`, and then add the others with `member add`. Do "
-      "not restore on them "
-      "as well, because that would create separate groups\n",
+      "not restore on them as well, because that would create separate groups\n",
       directory.string(), address, state.commands());
   if (numbering.keeps_numbering) {
     fmt::print(
