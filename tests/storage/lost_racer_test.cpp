@@ -2,6 +2,7 @@
 // race. Each kind of work here lets that outer race end as soon as the work has begun.
 
 #include <chrono>
+#include <span>
 #include <utility>
 
 #include "either_world.hpp"
@@ -24,7 +25,7 @@ struct Shared {
 
 Task<void> write_and_sync(Env& env, File& file, Shared& shared) {
   shared.stop.try_send(1);
-  const Result<void> written = co_await file.append(bytes_of_text("text"));
+  const Result<void> written = co_await file.append(std::as_bytes(std::span("text")));
   const Result<void> synced = co_await file.sync();
   const Result<void> slept = co_await env.clock.sleep_for(1ms);
   shared.is_done = written && synced && slept;
