@@ -122,7 +122,7 @@ Task<void> run_gateway(Env& env, const Settings& settings) {
   if (settings.read_identity) {
     const tls::Identity identity = settings.read_identity();
     for_nodes.emplace(env, identity, tls::Clients::members);
-    for_clients.emplace(env, identity);
+    for_clients.emplace(env, identity, tls::Clients::anyone);
     reloading.spawn(for_nodes->replace_on_reload(settings.read_identity));
     reloading.spawn(for_clients->replace_on_reload(settings.read_identity));
   }
