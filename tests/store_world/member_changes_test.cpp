@@ -116,6 +116,21 @@ TEST_CASE("an addition can always replace a member that is down") {
   CHECK(settled_voters(store) == 3);
 }
 
+TEST_CASE("an addition replaces only one of the members that are down") {
+  ScriptedStore store(7);
+  for (const HostId node : {5U, 6U}) make_spare(store, node);
+  restart_with_hosts(store, 1, {1, 0, 2});
+  for (const HostId node : {3U, 4U}) store.world.kill(node);
+  store.run_for(100ms);
+  CHECK(store.ask(0, {"MEMBER", "ADD", store.member(5)}) == "OK");
+  CHECK(settled_voters(store) == 6);
+  CHECK(store.ask(0, {"MEMBER", "ADD", store.member(6)}).starts_with("SECONDSTORE"));
+  CHECK(store.ask(0, {"MEMBER", "REMOVE", store.member(3)}) == "OK");
+  CHECK(settled_voters(store) == 5);
+  CHECK(store.ask(0, {"MEMBER", "ADD", store.member(6)}) == "OK");
+  CHECK(settled_voters(store) == 6);
+}
+
 TEST_CASE("a member is not removed if the others would have no majority") {
   ScriptedStore store(3);
   SECTION("because one is down") {

@@ -85,8 +85,8 @@ std::size_t Membership::founding_hosts() const {
 }
 
 // Returns and logs why the node at this address must not be added now, or returns an empty string.
-// That node's own list only counts once it is connected. Members that are down are left out, both
-// with their lists and from the size of the group, because the node may be their replacement.
+// That node's own list only counts once it is connected. The node may be the replacement of
+// a member that is down. So the lists of such members do not count, and neither does one seat.
 std::string Membership::objection_to_adding(const HostPort& address) {
   const raft::Configuration& group = raft_.configuration();
   const std::string added = address.to_string();
@@ -110,14 +110,16 @@ std::string Membership::objection_to_adding(const HostPort& address) {
       running.emplace_back(server.address, founding_hosts_in(*hello));
     }
   }
+  const bool is_one_down = running.size() < group.servers.size();
+  const std::size_t voters = group.servers.size() + (is_one_down ? 0 : 1);
   running.emplace_back(added, node != nullptr ? founding_hosts_in(*node->hello) : 0);
 
   for (const auto& [member, listed] : running) {
-    if (!could_found_second_group(listed, running.size())) continue;
+    if (!could_found_second_group(listed, voters)) continue;
     std::string objection = fmt::format(
         "{0} would list only {1} of {2} members in {3}, and would create a second {4} if {5}; "
         "list all members there, including {6}, restart {0}, and repeat the addition",
-        member, listed, running.size(), settings_.terms.hosts, settings_.terms.service,
+        member, listed, voters, settings_.terms.hosts, settings_.terms.service,
         listed == 1 ? "it lost its disk" : "those lost their disks", added);
     env_.log.log(refused_addition_.count(env_.clock.now()), "[{}] is not added: {}", added,
                  objection);
