@@ -6,6 +6,7 @@
 #include <exception>
 #include <optional>
 #include <random>
+#include <ranges>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -29,8 +30,7 @@ class RealWorld::Impl {
   explicit Impl(const RealOptions& options);
   ~Impl() {
     const auto forced_exit = exit_after_second_signal();
-    // For the streams that were closed after the last run.
-    for (const auto& each : loops_) each->finish_closes(std::uncaught_exceptions() == 0);
+    finish_late_closes();
     if (folder_) folder_->stop();
     pool_.stop();
     resolver_.close();
@@ -48,6 +48,7 @@ class RealWorld::Impl {
   void reload();
 
  private:
+  void finish_late_closes() noexcept;
   void take_reloads(unsigned asking_loop);
   void signaled(int number);
   std::optional<real::ForcedExit> exit_after_second_signal() const noexcept {
@@ -96,6 +97,21 @@ RealWorld::Impl::Impl(const RealOptions& options) : pool_(options.workers) {
   }
   if (!options.handle_signals) return;
   signals_.emplace(loops_[0]->io(), [this](int number) { signaled(number); });
+}
+
+// Finishes closing the TLS streams that were closed after the last run. The loops do that at the
+// same time, so that their time limits do not add up.
+void RealWorld::Impl::finish_late_closes() noexcept {
+  if (std::uncaught_exceptions() > 0) return;
+  std::vector<std::jthread> threads;
+  try {
+    for (const auto& each : loops_ | std::views::drop(1)) {
+      if (!each->env().executor.closers()->may_exit())
+        threads.emplace_back(&Loop::finish_closes, each.get(), true);
+    }
+  } catch (...) {  // NOLINT(bugprone-empty-catch): without a thread, the streams close at once
+  }
+  loops_[0]->finish_closes(true);
 }
 
 void RealWorld::Impl::take_reloads(unsigned asking_loop) {
