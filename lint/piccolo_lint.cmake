@@ -1,16 +1,13 @@
-# piccolo_lint(target [WARNINGS_AS_ERRORS] [ALLOW rule...])
+# piccolo_lint(target [ALLOW rule...])
 #
 # Checks the target's sources and its own headers before it is linked. A finding fails the build. Call this in the folder that
 # creates the target. docs/guide/lint.md describes the rules.
 function(piccolo_lint target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "WARNINGS_AS_ERRORS" "" "ALLOW")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "WARNINGS_AS_ERRORS" "" "ALLOW")  # the first has no effect: all findings are errors
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "piccolo_lint(${target}): write ALLOW before the rules that do not apply")
   endif()
   list(TRANSFORM arg_ALLOW PREPEND "--allow=" OUTPUT_VARIABLE options)
-  if(arg_WARNINGS_AS_ERRORS)
-    list(APPEND options --warnings-as-errors)
-  endif()
   # Runs at the end of the folder, when all include directories of the target are known.
   cmake_language(EVAL CODE "cmake_language(DEFER CALL piccolo_lint_now [[${target}]] [[${options}]])")
 endfunction()

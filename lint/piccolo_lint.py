@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Finds bugs that compilers accept in programs for Piccolo: uses of co_await that g++ 16 miscompiles, and code that makes
-two runs of one seed differ. docs/guide/lint.md explains the rules. Findings: exit code 1. Usage errors: 2.
+"""Finds bugs that compilers accept in programs for Piccolo: uses of co_await that g++ 16 miscompiles, code that makes two
+runs of one seed differ, and data members that fields() leaves out. docs/guide/lint.md explains the rules. Findings: exit
+code 1. Usage errors: 2.
 
-Warnings leave the exit code at 0, unless you pass --warnings-as-errors.
-
-piccolo_lint.py [-I DIR]... [--allow RULE]... [--warnings-as-errors] FILE...
+piccolo_lint.py [-I DIR]... [--allow RULE]... FILE...
 
 Headers that these files include by "..." are checked, too, if they are in the same directory or in a DIR.
 """
@@ -57,10 +56,20 @@ def is_exempt(exempt, line, rule):
     return any(first <= line <= last and any(fnmatchcase(rule, name) for name in rules) for first, last, rules in exempt)
 
 
-def report(path, findings, rules, severity="error"):
+def report(path, findings, rules):
     """Prints findings in the format of compilers, so that editors can link to the places."""
     for line, rule in findings:
-        print(f"{path}:{line}: {severity}: {rules[rule]} [{rule}]")
+        print(f"{path}:{line}: error: {rules[rule]} [{rule}]")
+
+
+def report_fields(path, source, headers):
+    """Prints the members that fields() leaves out, and returns their number."""
+    exempt, rule = exemptions(source.text), rules_fields.RULE
+    missing = [each for each in rules_fields.check(source, headers)
+               if not any(is_exempt(exempt, line, rule) for line in each.lines)]
+    for each in missing:
+        report(path, [(each.line, rule)], {rule: each.message})
+    return len(missing)
 
 
 def own_headers(file, text, folders):
@@ -89,15 +98,15 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("-I", dest="folders", metavar="DIR", type=Path, action="append", default=[])
     parser.add_argument("--allow", metavar="RULE", action="append", default=[], help="a rule that does not apply")
-    parser.add_argument("--warnings-as-errors", action="store_true", help="exit with 1 after a warning too")
+    parser.add_argument("--warnings-as-errors", action="store_true", help="no effect, because every finding is an error")
     parser.add_argument("files", metavar="FILE", nargs="+", type=Path)
     arguments = parser.parse_args()
     for rule in arguments.allow:
         if rule.startswith("await-") and rule not in RULES:
             parser.error(f"`{rule}` is not a rule: remove it from ALLOW in piccolo_lint(), or from --allow."
                          f" The rules for co_await are {', '.join(rules_await.RULES)}, and what they find is unsafe with g++ 16")
-        if rule not in RULES | rules_fields.RULES:
-            parser.error(f"--allow: `{rule}` is not a rule; use one of {', '.join(sorted(RULES | rules_fields.RULES))}")
+        if rule not in (*RULES, rules_fields.RULE):
+            parser.error(f"--allow: `{rule}` is not a rule; use one of {', '.join(sorted((*RULES, rules_fields.RULE)))}")
     for file in arguments.files:
         if not file.is_file():
             parser.error(f"cannot read `{file}`; give C++ sources")
@@ -105,11 +114,12 @@ def main():
     allowed = rules_determinism.BETWEEN_MACHINES | set(arguments.allow)
     count = 0
     for path, (source, headers) in sorted(sources.items()):
-        findings = [found for found in check(source, [sources[header][0] for header in headers]) if found[1] not in allowed]
+        included = [sources[header][0] for header in sorted(headers)]
+        findings = [found for found in check(source, included) if found[1] not in allowed]
         report(path, findings, RULES)
-        warnings = [found for found in without_exempt(source, rules_fields.check(source)) if found[1] not in allowed]
-        report(path, warnings, rules_fields.RULES, "error" if arguments.warnings_as_errors else "warning")
-        count += len(findings) + (len(warnings) if arguments.warnings_as_errors else 0)
+        count += len(findings)
+        if rules_fields.RULE not in allowed:
+            count += report_fields(path, source, included)
     return 1 if count else 0
 
 
