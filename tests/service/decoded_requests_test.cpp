@@ -64,9 +64,8 @@ BOTH_WORLDS("a request may not decode to more than the server's memory") {
   CHECK(result == "bad_request");
   result = co_await outcome_of_put(env, std::queue<Slot>(std::deque<Slot>(600)));
   CHECK(result == "bad_request");
-  // Ordinary containers fit whenever their encoding does.
   result = co_await outcome_of_put(env, std::vector<std::string>(90'000));
-  CHECK(result == "ok");
+  CHECK(result == "bad_request");
 }
 
 BOTH_WORLDS("a reply may decode to `decoded_bytes_max`") {

@@ -85,7 +85,9 @@ Task<void> follow_group(Env& env, SetZone set_zone) {
   CHECK(losses == 1);
   is_reachable = false;
   cut.notify();
+  const TimePoint cut_at = env.clock.now();
   co_await log.until_logged("no longer exists; removing its 1 peers");
+  CHECK(env.clock.now() - cut_at >= 2s);  // a peer that only restarts stays in the group
 
   is_reachable = true;
   set_zone(2, Trouble::none);

@@ -144,9 +144,9 @@ TEST_CASE("a member is accepted under another spelling of its name") {
   }
 }
 
-TEST_CASE("a machine that has another member's hostname gives up that name") {
+TEST_CASE("machines that have each other's hostnames are accepted") {
   Lab lab;
-  lab.world.add_name("n1.cluster", {lab.world.add_host("first")});
+  lab.world.add_name("n1.cluster", {lab.world.add_host("n2")});
   lab.world.add_name("n2.cluster", {lab.world.add_host("n1")});
   const std::vector<HostPort> hosts{{"n1.cluster", 7000}, {"n2.cluster", 7000}};
   lab.start(0, "n1", 7000, hosts);
@@ -154,6 +154,17 @@ TEST_CASE("a machine that has another member's hostname gives up that name") {
   const Cluster& caller = lab.start(lab.world.add_host("third"), "caller", 7000, hosts);
   lab.run_a_minute();
   CHECK(caller.answers == Lab::Answers{"n1.cluster:7000 is n1", "n2.cluster:7000 is n2"});
+}
+
+TEST_CASE("the hostname decides if another member's name is stale from the start") {
+  Lab lab;
+  const HostId host = lab.world.add_host("n2");
+  for (const char* name : {"n1.cluster", "n2.cluster"}) lab.world.add_name(name, {host});
+  const std::vector<HostPort> hosts{{"n1.cluster", 7000}, {"n2.cluster", 7000}};
+  lab.start(host, "n2", 7000, hosts);
+  const Cluster& caller = lab.start(lab.world.add_host("third"), "caller", 7000, hosts);
+  lab.run_a_minute();
+  CHECK(caller.answers == Lab::Answers{"n2.cluster:7000 is n2"});
 }
 
 Task<void> copy_bytes(Stream& from, Stream& to) {
@@ -287,6 +298,23 @@ TEST_CASE("a connected host outlasts any denial of its name, and half an answer 
   CHECK(with_name(NameTrouble::What::unanswered, 5min).empty());
   CHECK(with_name(NameTrouble::What::no_ipv4, 50s).empty());
   CHECK(!with_name(NameTrouble::What::no_ipv4, 2min).empty());
+}
+
+Task<void> listen_by_name(Env& env, std::string& result) {
+  PeerOptions options(7000, {});
+  options.discovery.bind_host = "n1";
+  PeerSet peers(env, options);
+  const Result<Listener> listener = co_await peers.listen();
+  result = outcome(listener);
+}
+
+TEST_CASE("`listen` waits while the name in `bind_host` is denied") {
+  std::string result;
+  World world(1, WorldOptions());
+  const HostId host = world.add_host("n1");
+  world.inject(NameTrouble{host, NameTrouble::What::unknown}).heal_at(TimePoint(10s));
+  world.start(world.add_process(host, "n1", [&](Env& env) { return listen_by_name(env, result); }));
+  CHECK((world.run_until(TimePoint(1min)) && result == "ok"));
 }
 
 BOTH_WORLDS("by default, a set waits for its own port") {

@@ -48,9 +48,8 @@ bool Introduction::matches_hostname(const HostPort& entry) const {
 }
 
 std::optional<HostPort> Introduction::entry_of_hostname() const {
-  if (is_hostname_taken_) return std::nullopt;
   std::vector<HostPort> matches = list_.hosts();
-  std::erase_if(matches, [this](const HostPort& each) { return !matches_hostname(each); });
+  std::erase_if(matches, [this](const HostPort& each) { return !of_hostname_.contains(each); });
   if (matches.size() != 1) return std::nullopt;
   return std::move(matches.front());
 }
@@ -73,13 +72,9 @@ std::vector<HostPort> Introduction::entries_for(const Endpoint& local) const {
 }
 
 void Introduction::leads_here(const HostPort& entry, bool has_led_elsewhere) {
-  if (matches_hostname(entry)) is_hostname_taken_ = false;
+  if (matches_hostname(entry)) of_hostname_.insert(entry);
   if (!has_led_elsewhere || !can_be_stale(entry) || std::ranges::none_of(confirmed_, can_be_stale))
     confirmed_.insert(entry);
-}
-
-void Introduction::has_joined(const HostPort& entry) {
-  if (matches_hostname(entry)) is_hostname_taken_ = true;
 }
 
 }  // namespace piccolo::detail

@@ -36,9 +36,9 @@ NameWatch::Verdict NameWatch::judge(const Answer& answer, std::optional<Address:
                                     bool is_connected, TimePoint now) noexcept {
   if (!answer) {
     if (answer.error() != Errc::host_not_found) return Verdict::uncertain;
+    if (is_connected) denials_ = {};  // the time only runs while nothing works
     denials_.add(now);
-    const bool is_gone =
-        !is_connected && denials_.has_lasted(now, interval_, absent_intervals, absent_time_min);
+    const bool is_gone = denials_.has_lasted(now, interval_, absent_intervals, absent_time_min);
     return is_gone ? Verdict::gone : Verdict::uncertain;
   }
   denials_ = {};

@@ -64,9 +64,11 @@ Task<Result<Listener>> bind_for_peers(Env& env, const PeerOptions& options,
   co_return detail::bind_first_free(env, *first, last);
 }
 
+// The C library also reports some DNS outages as `host_not_found`.
 bool is_passing(const std::error_code& error) noexcept {
   return error == std::errc::address_in_use || error == std::errc::too_many_files_open ||
-         error == std::errc::too_many_files_open_in_system || error == Errc::resolve_again;
+         error == std::errc::too_many_files_open_in_system || error == Errc::resolve_again ||
+         error == Errc::host_not_found;
 }
 
 class StreamMember final : public detail::PeerMember {

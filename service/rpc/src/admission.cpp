@@ -170,7 +170,7 @@ std::size_t Admission::Ticket::room() const noexcept {
 }
 
 void Admission::Ticket::postpone(std::size_t bytes) noexcept {
-  needed_room_ = room_for_next_attempt(needed_room_, bytes);
+  needed_room_ = room_for_next_attempt(needed_room_, bytes, admission_.options_.memory_bytes_max);
   stop_running();
   admission_.work_changed();
 }

@@ -53,6 +53,7 @@ void Peer::Impl::end() noexcept {
 
 void Peer::Impl::end_forever() noexcept {
   queue_.has_started = is_removed_ = true;
+  queue_.check_server = nullptr;  // it belongs to the set, which this peer can outlive
   end();
 }
 

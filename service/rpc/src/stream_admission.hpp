@@ -40,7 +40,7 @@ class StreamAdmission final : private Timer {
     ~Applicant() { leave_queue(); }
     // Decoding its request has stopped at this size for lack of room.
     void postpone(std::size_t bytes) noexcept {
-      needed_room_ = room_for_next_attempt(needed_room_, bytes);
+      needed_room_ = room_for_next_attempt(needed_room_, bytes, admission_.limit_);
     }
 
    private:

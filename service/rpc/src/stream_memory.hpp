@@ -25,9 +25,11 @@ constexpr std::size_t left_of(std::size_t limit, std::size_t used) noexcept {
 }
 
 // How much room a request waits for after its decoding has stopped at `used`. Its full size is
-// still unknown, so the room grows by at least a quarter each time, which keeps the attempts few.
-constexpr std::size_t room_for_next_attempt(std::size_t before, std::size_t used) noexcept {
-  return std::max(used, before + before / 4);
+// still unknown. To keep the attempts few, the room grows by at least a quarter each time, or by
+// half of the way to the limit.
+constexpr std::size_t room_for_next_attempt(std::size_t before, std::size_t used,
+                                            std::size_t limit) noexcept {
+  return std::max(used, before + std::min(before / 4, left_of(limit, before) / 2));
 }
 
 struct StreamBytes {

@@ -9,8 +9,8 @@
 // a stale answer misleads this node just as it misleads the others. So they are found like this:
 //
 // * An address, or `localhost`, cannot be stale. It is an own entry if it leads to this node.
-// * If exactly one name in the list is the machine's hostname, it is the only own name, whatever
-//   DNS says. That ends if the set joins another machine under that name.
+// * If exactly one name is the machine's hostname and has led to this node, it is the only own
+//   name, whatever DNS says later. That ends if the set joins another machine under that name.
 // * Otherwise a name is an own entry if it has always led to this node. One that has led elsewhere
 //   before only counts if no other name leads here.
 
@@ -50,7 +50,7 @@ class Introduction {
   // The set reports what it finds out about each entry.
   void leads_here(const HostPort& entry, bool has_led_elsewhere);
   void no_longer_leads_here(const HostPort& entry) noexcept { confirmed_.erase(entry); }
-  void has_joined(const HostPort& entry);
+  void has_joined(const HostPort& entry) noexcept { of_hostname_.erase(entry); }
 
  private:
   bool matches_hostname(const HostPort& entry) const;
@@ -63,7 +63,7 @@ class Introduction {
   const std::uint16_t port_;
   const std::uint64_t instance_;
   std::set<HostPort> confirmed_;    // the own entries, as far as their addresses tell
-  bool is_hostname_taken_ = false;  // another machine answers under this machine's hostname
+  std::set<HostPort> of_hostname_;  // the entries that match the hostname, and have led here
 };
 
 }  // namespace piccolo::detail

@@ -48,7 +48,7 @@ struct Options {
   // server does not read. The other half is for decoded requests, and for replies, whose sizes it
   // estimates from earlier ones; beyond that, requests wait. A large request may decode into all
   // the memory that is free, and waits if that is too little. It is refused if it decodes to more
-  // than this whole limit, and to more than 64 times its size. Streams are counted apart from
+  // than this whole limit. Streams are counted apart from
   // calls, against the same limit. Beyond it, new streams wait.
   std::size_t memory_bytes_max = std::size_t{256} << 20U;
 

@@ -10,7 +10,7 @@
 //
 // A client has two limits. A reply that spells out all its fields can be small and still honest,
 // such as a long list of empty optionals, so its limit is generous. Fields that a reply leaves out
-// did not exist in the sender's memory either, so they have the strict limit of a server.
+// did not exist in the sender's memory either, so they have a strict limit.
 
 #include <algorithm>
 #include <cstddef>
@@ -27,7 +27,8 @@ class DecodeBudget {
   template <class Limits>
   DecodeBudget(const Limits& options, std::size_t encoded_bytes,
                Receiver receiver = Receiver::server, std::size_t room = SIZE_MAX) noexcept
-      : strict_limit_(std::max(options.memory_bytes_max, ordinary_growth * encoded_bytes)),
+      : strict_limit_(std::max(options.memory_bytes_max,
+                               receiver == Receiver::client ? ordinary_growth * encoded_bytes : 0)),
         limit_(
             std::max(strict_limit_, receiver == Receiver::client ? options.decoded_bytes_max : 0)),
         room_(room),
@@ -62,7 +63,8 @@ class DecodeBudget {
   bool lacks_room() const noexcept { return used_ > room_ && !is_exceeded(); }
 
  private:
-  // So that containers of numbers or strings fit under any limit that lets their bytes in.
+  // So that a client gets containers of numbers or strings under any limit that lets their bytes
+  // in.
   static constexpr std::size_t ordinary_growth = 64;
 
   const std::size_t strict_limit_;
