@@ -48,7 +48,7 @@ class _Classes:
         return word in self._macros or looks_like_macro(word)
 
     def tied_by(self, owner: Class) -> set[str] | None:
-        """The words in the `fields()` of the class and in the functions that it calls, or None if it may tie other members too."""
+        """The words in its `fields()` and in the functions that this calls, or None if it may tie other members too."""
         family = self.family(owner)
         members = {member.name for each in family for member in each.members}
         left: list[Function] = next((each.functions["fields"][:] for each in family if "fields" in each.functions), [])
