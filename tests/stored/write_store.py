@@ -117,6 +117,7 @@ def start_from_a_backup(store: Store) -> None:
     store.stop(0)
     shutil.rmtree(store.root / "n0")
     store.run("restore", "backup", "-c", store.configure(0, [0]))
+    (store.root / "backup").unlink()  # a backup of the restored store may not replace it
     store.start(0, [0, 1, 2])
     store.wait_until_settled()
     for member in (1, 2):
