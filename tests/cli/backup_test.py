@@ -2,11 +2,19 @@
 
 import fcntl
 import os
+import shutil
 import unittest
 from unittest import mock
 
 from store_support import StoreTest, free_ports, redis
 from support import main, piccolo
+
+# A backup of a store whose clock showed the year 2200. Its key `color` has the value "green".
+FROM_THE_FUTURE = bytes.fromhex(
+    "706963636f6c6f20736e6170203030313a00000000000000d24177d65aceb27604000000000000000200000000000000766f74657220313535343539"
+    "3436313331313333393438313036203132372e302e302e313a373130300a41000000000000006f2235b1d082a25ae2fa9ef5e71de3710103060ed9c8"
+    "a4fea1d301cc99fcc612f989d7cdc2c1f20cf889d7cdc2c1f20c0000000101f989d7cdc2c1f20c0505636f6c6f72677265656e000000000000000069"
+    "e7d4451c4f61d1")
 
 
 class Backup(StoreTest):
@@ -60,6 +68,59 @@ class Backup(StoreTest):
         self.backup.write_bytes(b"")
         self.succeed(*words)
         self.assertTrue(self.backup.read_bytes().startswith(b"piccolo snap"))
+
+    def test_a_backup_of_another_store_stays(self):
+        node, _, client_port = self.start_node()
+        redis(client_port, "SET", "color", "green")
+        self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")
+        good = self.backup.read_bytes()
+        node.kill()
+        node.wait()
+        shutil.rmtree(self.folder / "data")
+        node, _, client_port = self.start_node()
+        self.refuse(["backup", "-o", str(self.backup), f"127.0.0.1:{client_port}"], "shares no member with this store", "--force")
+        node.kill()
+        node.wait()
+        words = ["backup", "-o", str(self.backup), "--directory", str(self.folder / "data")]
+        self.refuse(words, "shares no member with this store", "--force")
+        self.assertEqual(self.backup.read_bytes(), good)
+        self.assertEqual(sorted(os.listdir(self.folder)), ["backup", "data"])
+        self.succeed(*words, "--force")
+        self.succeed(*words)
+        _, _, client_port = self.start_node()
+        self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")
+
+    def test_an_old_directory_does_not_replace_a_newer_backup(self):
+        node, _, _ = self.start_node()
+        node.kill()
+        node.wait()
+        shutil.copytree(self.folder / "data", self.folder / "old")
+        _, _, client_port = self.start_node()
+        self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")
+        self.refuse(["backup", "-o", str(self.backup), "--directory", str(self.folder / "old")], "newer data", "--force")
+
+    def test_force_replaces_no_input_under_any_name(self):
+        config, key = self.folder / "node.toml", self.folder / "key.part"
+        config.write_text(f'[tls]\nca = "{self.folder}/ca"\ncertificate = "{self.folder}/crt"\nkey = "{key}"\n')
+        key.write_text("secret")
+        (self.folder / "data").mkdir()
+        (self.folder / "symbolic").symlink_to("key.part")
+        (self.folder / "hard").hardlink_to(key)
+        (self.folder / "dangling").symlink_to("key")  # its temporary file would be the key
+        for source in (["127.0.0.1:1"], ["--directory", str(self.folder / "data")]):
+            for name in ("node.toml", "key.part", "data/../key.part", "symbolic", "hard", "key", "dangling"):
+                self.refuse(["backup", "--force", "-o", str(self.folder / name), "-c", str(config), *source], "is an input")
+        self.assertEqual(key.read_text(), "secret")
+
+    def test_a_backup_from_the_future_needs_a_flag(self):
+        self.backup.write_bytes(FROM_THE_FUTURE)
+        port = free_ports(2)
+        words = ["--directory", str(self.folder / "new"), "--bind-port", str(port)]
+        self.refuse(["restore", str(self.backup), *words], "ahead of the clock", "--allow-repeated-numbers")
+        self.assertEqual(os.listdir(self.folder / "new"), [])
+        self.succeed("restore", str(self.backup), *words, "--allow-repeated-numbers")
+        self.start("node", *words, "--client-port", str(port + 1), "--log-level", "off")
+        self.wait_until(lambda: redis(port + 1, "GET", "color") == "green", "the new store has the data")
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can restore for another user")
     def test_restored_files_belong_to_the_owner_of_the_directory(self):

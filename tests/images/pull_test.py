@@ -145,7 +145,7 @@ class PullTest(ImageTest):
         self.save(b"local")
 
     def test_an_outage_changes_no_pin(self):
-        (first, _), (second, _) = self.push("first:1", "old"), self.push("second:1", "old")
+        (first, pin), (second, _) = self.push("first:1", "old"), self.push("second:1", "old")
         self.use(first, f'[node.b]\nimage = "{second}"\n')
         self.pull(0)
         pins = Path("piccolo.lock").read_text()
@@ -156,7 +156,7 @@ class PullTest(ImageTest):
         self.pull(2, "503", "try again later", words=["--update"])
         self.assertEqual(Path("piccolo.lock").read_text(), pins)
         self.assertEqual(Path("attempts").read_text(), "\n" * 3)
-        self.assertEqual([self.contents(first), self.contents(second)], [{"/name": b"old amd64"}] * 2)
+        self.pull(0, f"{first}: already has {pin}")
 
     def test_a_short_outage_is_survived(self):
         image, digest = self.push("brief:1", "")

@@ -16,6 +16,12 @@ from real_group import BIN, Group
 
 ROUNDS = int(sys.argv.pop(1)) if sys.argv[1:2] and sys.argv[1].isdigit() else 1
 SAMPLES = Path(__file__).resolve().parents[1] / "stored"
+# A backup of `Tokens`, from a group whose clock showed the year 2200.
+FROM_THE_FUTURE = bytes.fromhex(
+    "706963636f6c6f20736e6170203030313a00000000000000bff43092a82520ee06000000000000000200000000000000766f74657220313033343334"
+    "3533383633393733303336323538203132372e302e302e313a373130310a34000000000000008aac42bd253f53b08f0246546f6b656e7301011b64bd"
+    "3f82f696b1620101811be12ef9d2eb86ceeb811b94077aa560f11a38f4011a08f6cc0f0000000100000000000000646b867743583b87800200000000"
+    "000000ff9e8259d1cc864081010000000000000000569bbf4267ea3dd4")
 
 
 class UnderLoad(Group):
@@ -475,6 +481,14 @@ class Recovery(Group):
             for path in "tls/ca.crt", "tls/client-app.crt", "a/../tls/client-app.key", "symbolic", "hard":
                 self.assertIn("is an input", self.expect(2, "backup", path, "--force", "--identity", "tls/client-app", *source))
         self.assertEqual(self.files("tls"), before)
+
+    def test_a_backup_from_the_future_needs_a_flag(self):
+        (self.directory / "copy").write_bytes(FROM_THE_FUTURE)
+        self.assertIn("--allow-repeated-numbers", self.restore("copy", "a", code=1))
+        self.assertEqual(os.listdir(self.directory / "a"), [])
+        self.restore("copy", "a", "--allow-repeated-numbers")
+        self.start("a", "tokens")
+        self.assertGreater(self.take("a"), 2 ** 32)
 
     def test_a_crash_in_apply(self):
         self.start("a", "tokens")
