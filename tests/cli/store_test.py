@@ -79,8 +79,8 @@ class Node(StoreTest):
         node = ["node", "--log-level", "off", "--directory", str(self.folder / "other"), *words]
         config = self.folder / "member.toml"
         config.write_text('[store]\npassword = "x"\n', encoding="utf-8")
-        self.refuse([*node, "-c", str(config)], f"203.0.113.1:{port}", "`piccolo certs`", '`members = "off"` and `clients = "off"`',
-                    "needs no full stop")
+        self.refuse([*node, "-c", str(config)], f"203.0.113.1:{port}", "`piccolo certs`",
+                    '`members = "off"` and `clients = "off"`', "needs no full stop")
         config.write_text('[tls]\nmembers = "off"\n', encoding="utf-8")
         self.refuse([*node, "-c", str(config)], 'set both `members` and `clients` to "off"')
         # With these settings, the member goes on to listen. That fails, because the machine does not have the address.

@@ -63,13 +63,10 @@ std::string explain(const std::error_code& why, const NodeConfig& config) {
   const StoreConfig& store = config.store;
   if (why == Errc::tls_required) {
     return fmt::format(
-        "other machines can reach the port for members, {}, and the password does not protect it; "
-        "create certificates with `piccolo certs`, and add the [tls] section that it prints. To "
-        "run "
-        "without TLS, as you must while you upgrade a store that has none, add a [tls] section "
+        "other machines can reach the port for members, {}, so it needs TLS; `piccolo certs` "
+        "creates the files. To run without TLS, or to upgrade a store that has none, add [tls] "
         "with `members = \"off\"` and `clients = \"off\"` to the configuration file. A later move "
-        "to "
-        "TLS needs no full stop: it goes through \"optional\", one member at a time",
+        "to TLS needs no full stop",
         HostPort(config.discovery.bind_host, config.discovery.bind_port));
   }
   const std::uint16_t lowest_port =
