@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -138,8 +140,13 @@ class CrashTest {
 
   void write_files(const State& state) const {
     if (options_.out.empty()) return;
+    // `write_image` refuses a directory that something else has filled during the test, and those
+    // files must stay as they are. After any other error, it may have written some files.
+    std::error_code error;
+    const bool is_ours = std::filesystem::is_empty(options_.out, error) ||
+                         error == std::errc::no_such_file_or_directory;
     const auto left_out = write_image(state.outcome.image, options_.out);
-    sim::blank_secrets_below(options_.out);
+    if (is_ours) sim::blank_secrets_below(options_.out);
     if (!left_out) throw sim::UsageError("--out: " + left_out.error());
     print_at_once(fmt::format("  the files are in `{}`\n", one_line(options_.out)));
     for (const std::string& line : *left_out) print_at_once("    " + one_line(line) + "\n");
