@@ -67,7 +67,8 @@ class Backlog(Group):
         for start in range(0, len(services), 500):
             batch, first = services[start:start + 500], self.commands + 1
             self.commands += len(batch)
-            commands = [[self.session, first + at, first, "Register", encode([each, ADDRESS, lease])] for at, each in enumerate(batch)]
+            commands = [[self.session, first + at, first, "Register", encode([each, ADDRESS, lease])]
+                        for at, each in enumerate(batch)]
             self.assertEqual(self.propose(commands), [reply] * len(batch))
 
     def consumer(self, program, address):

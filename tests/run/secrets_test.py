@@ -436,8 +436,8 @@ class OtherCommands(SecretsTest):
         self.assertIn("the check hangs", self.console)
 
     def test_a_variable_in_the_command_of_crash_test(self):
-        self.crash_test(1, "--setup", "echo 1 > f", "--check", "test -s f", "--", "env", "KEY=made-up-key-99", "sh", "-c", "echo 2 > f",
-                        KEY="made-up-key-99")
+        self.crash_test(1, "--setup", "echo 1 > f", "--check", "test -s f", "--", "env", "KEY=made-up-key-99",
+                        "sh", "-c", "echo 2 > f", KEY="made-up-key-99")
 
     def test_stress(self):
         words = ["stress", "--seeds", "1..1", "--jobs", "1", "--out", "../out", "--junit", "../out/junit.xml"]
