@@ -136,6 +136,7 @@ TEST_CASE("a member that has lost its last entry does not help to elect a leader
   CHECK(store.logs[1].contains("Repaired"));
   CHECK(store.info_number(1, "repairing") == 0);
   store.world.kill(0);
+  store.run_for(3s);
   CHECK(store.ask(2, {"GET", "key"}) == "precious");
 }
 

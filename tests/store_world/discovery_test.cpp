@@ -119,22 +119,23 @@ TEST_CASE("discovery: with `cluster_redirects`, only a member that is cut off re
   StoreConfig config;
   config.cluster_redirects = true;
   ScriptedStore store(3, config);
-  ScriptedClient client(store, store.world.add_host("app"), 1);
+  const HostId host = store.world.add_host("app");
   const auto moved = [&store](const char* slot, HostId to) {
     return "MOVED " + (slot + (" " + store.world.host_address(to).to_string())) + ":6379";
   };
-  CHECK(client.ask("SET a 1; GET a") == "OK; 1");
+  CHECK(ScriptedClient(store, host, 1).ask("SET a 1; GET a") == "OK; 1");
   {
     const InjectedFault first = store.world.inject(Partition{1, 0});
     const InjectedFault second = store.world.inject(Partition{1, 2});
     store.run_for(3s);
+    ScriptedClient client(store, host, 1);
     CHECK(client.ask("GET a; GET b") == moved("15495", 0) + "; " + moved("3300", 0));
     CHECK(client.ask("EVAL text 1 b") == moved("3300", 2));
     CHECK(client.ask("MULTI; SET a 2; EXEC") == "OK; QUEUED; " + moved("15495", 0));
     CHECK(client.ask("WATCH b; UNWATCH") == moved("3300", 2) + "; OK");
   }
   store.run_for(3s);
-  CHECK(client.ask("GET a") == "1");
+  CHECK(ScriptedClient(store, host, 1).ask("GET a") == "1");
 }
 
 }  // namespace piccolo::test

@@ -125,7 +125,7 @@ TEST_CASE("failover: a write that is delayed beyond its deadline is sent again")
   ScriptedStore store(3);
   ScriptedClient client(store, store.world.add_host("app"), 1);
   REQUIRE(client.ask("INCR n") == "1");
-  store.world.inject(Hold{1, 0}).heal_at(store.world.now() + 1200ms);
+  store.world.inject(Hold{1, 0}).heal_at(store.world.now() + 600ms);
   CHECK(client.ask("INCR n") == "2");
   CHECK(store.ask(0, {"GET", "n"}) == "2");
   CHECK(store.probes["late write refused"] > 0);

@@ -86,7 +86,9 @@ TEST_CASE("full disks: a write times out while its node waits for the disk") {
   InjectedFault cut = store.world.inject(Partition{0, 1});
   const InjectedFault other_cut = store.world.inject(Partition{0, 2});
   store.world.at(store.world.now() + 2s, [&cut] { cut.heal(); });
-  CHECK(store.ask(0, {"SET", "key", "1"}).starts_with("UNKNOWN "));
+  CHECK(store.ask(0, {"SET", "key", "1"}) == "end_of_stream");
+  store.run_for(4s);
+  CHECK(store.ask(0, {"SET", "key", "2"}).starts_with("TRYAGAIN "));
 }
 
 TEST_CASE("full disks: a leader whose disk hangs hands over, and still serves its clients") {

@@ -1,6 +1,8 @@
-// The leader fails while it has a write that another member has forwarded.
+// The leader, or the connection to it, fails while it has a write that another member has
+// forwarded.
 
 #include <chrono>
+#include <string>
 
 #include "catch.hpp"
 #include "piccolo/net_sim/faults.hpp"
@@ -8,39 +10,44 @@
 
 namespace piccolo::test {
 
-TEST_CASE("a forwarded write is executed once and answered, whenever the leader fails") {
+TEST_CASE("a forwarded write is executed at most once, whenever the leader or its link fails") {
   using namespace std::chrono_literals;
-  const bool is_silent = GENERATE(false, true);
+  const FaultKind fault = GENERATE(FaultKind::crash, FaultKind::pause, FaultKind::hup);
   int rebuilt = 0;
-  int repeated = 0;
+  int closed = 0;
   for (Duration after = 0ms; after < 24ms; after += 2ms) {
-    CAPTURE(is_silent, after.count());
+    CAPTURE(fault, after.count());
     ScriptedStore store(3);
     const InjectedFault to_leader = store.world.inject(Delay{1, 0, 4ms});
     const InjectedFault from_leader = store.world.inject(Delay{0, 1, 4ms});
     const InjectedFault slow = store.world.inject(SlowDisk{2, 4ms});
     InjectedFault paused;
-    const TimePoint sent = store.world.now();
-    store.world.at(sent + after, [&] {
-      if (is_silent) {
+    store.world.at(store.world.now() + after, [&] {
+      if (fault == FaultKind::crash) {
+        store.world.kill(0);
+      } else if (fault == FaultKind::pause) {
         paused = store.world.inject(Pause{0});
       } else {
-        store.world.kill(0);
+        for (int each = 0; each < 2; ++each) store.world.inject(Hup{0, 1, HangUp::reset, 0});
       }
     });
-    CHECK(store.integer(1, {"INCRBY", "n", "5"}) == 5);
-    const bool has_waited = store.world.now() - sent > 100ms;
-    store.run_for(30ms);
+    const auto replies = store.pipeline(1, 1, {"INCRBY", "n", "5"});
+    store.run_for(3s);
     paused.heal();
-    CHECK(store.ask(2, {"GET", "n"}) == "5");
-    if (store.probes["lost reply rebuilt"] > 0) {
-      ++rebuilt;
-    } else if (has_waited) {
-      ++repeated;
+    store.run_for(1s);
+    const std::string value = store.ask(2, {"GET", "n"});
+    if (replies && !replies->front().text.starts_with("UNKNOWN ")) {
+      CHECK(replies->front().integer == 5);
+      CHECK(value == "5");
+    } else {
+      CHECK((value.empty() || value == "5"));
     }
+    if (!replies) ++closed;
+    if (store.probes["lost reply rebuilt"] > 0) ++rebuilt;
   }
-  CHECK(rebuilt > 0);
-  CHECK(repeated > 0);
+  // Only a failover closes the connection. Otherwise the member finds the reply in the log.
+  CHECK((closed == 0) == (fault == FaultKind::hup));
+  if (fault == FaultKind::hup) CHECK(rebuilt > 0);
 }
 
 }  // namespace piccolo::test

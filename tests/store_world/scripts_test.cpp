@@ -24,6 +24,8 @@ TEST_CASE("scripts: those that change nothing add nothing to the log, and need a
 
   const InjectedFault first = store.world.inject(Partition{0, 1});
   const InjectedFault second = store.world.inject(Partition{0, 2});
+  CHECK_FALSE(store.pipeline(0, 1, {"EVAL", attempt, "0"}));  // it steps down, and closes it
+  store.run_for(std::chrono::seconds(1));
   CHECK(store.ask(0, {"EVAL", attempt, "0"}).starts_with("TRYAGAIN"));
 }
 

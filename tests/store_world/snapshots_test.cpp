@@ -186,7 +186,7 @@ TEST_CASE("a member needs only one snapshot to catch up while clients write") {
 }
 
 // Otherwise forwarded writes could take all tasks of its links, which then refuse the snapshot.
-TEST_CASE("writes time out on a former leader that waits for a snapshot") {
+TEST_CASE("writes end on a former leader that waits for a snapshot") {
   StoreConfig config = short_log();
   config.request_timeout = 10s;
   ScriptedStore store(3, config);
@@ -200,7 +200,8 @@ TEST_CASE("writes time out on a former leader that waits for a snapshot") {
     for (int write = 0; write < 20; ++write)
       REQUIRE(store.ask(1, {"SET", "key", std::string(500, 'v')}) == "OK");
   }
-  CHECK(client.next().starts_with("UNKNOWN"));
+  CHECK(client.next() == "closed");
+  store.run_for(10s);
   CHECK(store.probes["snapshot arriving"] > 0);
 }
 

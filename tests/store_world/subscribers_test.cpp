@@ -33,7 +33,8 @@ TEST_CASE("subscribers: changes and messages arrive in order, through a failover
   CHECK(client.ask("PUBLISH news one; SET other 1; SET lock 1") == "1; OK; OK");
   store.world.kill(0);
   store.run_for(10s);
-  CHECK(client.ask("MULTI; PEXPIRE lock 5; PUBLISH news two; EXEC").ends_with("[1 1]"));
+  ScriptedClient again(store, host, 1);
+  CHECK(again.ask("MULTI; PEXPIRE lock 5; PUBLISH news two; EXEC").ends_with("[1 1]"));
   const std::string lock = "[pmessage __keyspace@0__:l* __keyspace@0__:lock ";
   CHECK(subscriber.next(5) == "[message news one]; " + lock + "set]; " + lock +
                                   "expire]; [message news two]; " + lock + "expired]");

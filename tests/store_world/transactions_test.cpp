@@ -29,22 +29,24 @@ TEST_CASE("transactions: a watched key guards EXEC on every member") {
   CHECK(client.ask("MULTI; GET b; EXEC") == "OK; QUEUED; nil");
 }
 
-TEST_CASE("transactions: a watch outlasts its leader") {
+TEST_CASE("transactions: a watch outlasts a leader that hands over") {
   const bool changes = GENERATE(false, true);
   ScriptedStore store(3);
   ScriptedClient client(store, store.world.add_host("app"), 1);
   REQUIRE(client.ask("SET a 1; WATCH a") == "OK; OK");
-  store.world.kill(0);
+  store.world.stop(0);
   store.run_for(3s);
   if (changes) REQUIRE(store.ask(2, {"SET", "a", "1"}) == "OK");
   CHECK(client.ask("MULTI; INCR a; EXEC") == (changes ? "OK; QUEUED; nil" : "OK; QUEUED; [2]"));
 }
 
 TEST_CASE("transactions: EXEC does not run unguarded after a WATCH without an answer") {
-  ScriptedStore store(2);
+  StoreConfig config;
+  config.request_timeout = 200ms;  // it ends before the member gives up on its leader
+  ScriptedStore store(2, config);
   ScriptedClient client(store, store.world.add_host("app"), 1);
   {
-    const InjectedFault apart = store.world.inject(Partition{0, 1});
+    const InjectedFault apart = store.world.inject(Hold{1, 0});
     CHECK(client.ask("WATCH a").starts_with("TRYAGAIN"));
   }
   store.run_for(10s);
