@@ -86,6 +86,7 @@ std::vector<std::uint64_t> Sessions::causes_of_excess(std::uint64_t bytes_max) c
     const std::uint64_t bytes = bytes_of(session);
     if (bytes >= average) candidates.push_back({session.id, bytes});
   }
+  PICCOLO_ASSERT(!candidates.empty(), "the largest session is not smaller than the average");
   const std::uint64_t small_bytes = bytes_max / small_sessions_per_limit;
   const auto rank = [&](const Candidate& each) { return std::max(each.bytes, small_bytes); };
   std::ranges::stable_sort(candidates, std::greater(), rank);
