@@ -24,12 +24,12 @@ struct Base {
 struct Plain : Add { int since = 2; };
 struct Called : Add { static int since(); };
 struct Loose : Add { piccolo::replication::Watch watch; };
-struct Awaited : Add { static constexpr std::string_view name = "Awaited"; static constexpr piccolo::replication::Watch watch{}; };
+struct Awaited : Wait { static constexpr std::string_view name = "Awaited"; };
 struct Tree { std::vector<Tree> children; auto fields() { return std::tie(children); } };
 using piccolo::replication::Context, piccolo::replication::Timers;
 using Deadline = std::optional<piccolo::Duration>;
+int with_task(int argc, char** argv) { return piccolo::replication::run_main<Base>(argc, argv, [](Base&) {}); }
 """
-TASK = "int with_task(int argc, char** argv) { return piccolo::replication::run_main<Base>(argc, argv, [](Base&) {}); }\n"
 TASK_CURE = "a leader task is a function"
 CURES = {
     "using Commands = std::tuple<Add>;": "needs a function `Reply apply(const Command&)`",
@@ -90,8 +90,9 @@ NEAR_MISSES = {
 
 
 class Misuse(unittest.TestCase):
-    def expect_cures(self, bodies, more_source="", more_cures=()):
-        source = START + more_source + "".join(
+    def test_each_mistake_gives_one_error(self):
+        bodies = CURES | NEAR_MISSES
+        source = START + "".join(
             f"struct M{number} : Base {{ {body.replace('SELF', f'M{number}')} }};\n"
             f"auto* f{number} = &piccolo::replication::run_main<M{number}>;\n" for number, body in enumerate(bodies))
         includes = [f"-I{ROOT / each}/include" for each in ("core", "service/rpc", "service/replication")]
@@ -99,15 +100,9 @@ class Misuse(unittest.TestCase):
                               input=source, capture_output=True, text=True, check=False)
         # g++ indents the lines that only explain an error.
         errors = [line for line in done.stderr.splitlines() if "error:" in line and not line.startswith(" ")]
-        cures = Counter([*filter(None, bodies.values()), *more_cures])
+        cures = Counter([*filter(None, bodies.values()), TASK_CURE])
         self.assertEqual(len(errors), cures.total(), errors)
         self.assertEqual({cure: sum(cure in each for each in errors) for cure in cures}, cures)
-
-    def test_each_mistake_gives_one_error(self):
-        self.expect_cures(CURES, TASK, [TASK_CURE])
-
-    def test_each_near_miss_gives_one_error(self):
-        self.expect_cures(NEAR_MISSES)
 
 
 unittest.main()
