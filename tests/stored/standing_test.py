@@ -83,8 +83,8 @@ class StandingTest(unittest.TestCase):
 
     def test_an_outvoted_member_does_not_keep_a_backup_from_being_replaced(self):
         self.start_all()
-        self.store.wait_until("the others know of the verdict",
-                              lambda: all([info(n).get(field) for field in ("data", "disputed")] == ["differs", "0"] for n in (0, 2)))
+        settled = {"data": "differs", "disputed": "0"}
+        self.store.wait_until("the others know of the verdict", lambda: all(settled.items() <= info(n).items() for n in (0, 2)))
         self.store.stop(1)
         self.store.administer(0, "backup", "-o", "backup")
 
