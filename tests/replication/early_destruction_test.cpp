@@ -75,6 +75,8 @@ Task<void> destroy_with_requests(Env& env, Lab& lab) {
 TEST_CASE("destroying a client ends its run, and cancels its requests") {
   Lab lab(1);
   lab.start_all<Bench>();
+  lab.nodes[0].options.members.emplace_back("n9", 7001);  // so that its addition is not refused
+  lab.start<Bench>(0);
   run_script(lab, [&lab](Env& env) { return destroy_with_requests(env, lab); });
 }
 
