@@ -2,6 +2,7 @@
 
 import json
 import os
+import resource
 import subprocess
 from pathlib import Path
 
@@ -124,6 +125,15 @@ class File(RunTest):
                 self.write("piccolo.toml", text)
                 self.refuse(FEW, *expected)
         self.refuse(["-f", "none.toml"], "none.toml: no such file")
+
+    def test_many_nodes_are_refused_in_linear_time(self):
+        def cpu_seconds(count):
+            self.write("piccolo.toml", "".join(f'[node.a{number}x]\nrun = "true"\n' for number in range(count)))
+            before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+            self.refuse(["scenario", "check", "piccolo.toml"], "piccolo.toml:129:", "more than 64 hosts")
+            return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
+
+        self.assertLess(cpu_seconds(30_000), 20 * cpu_seconds(3000) + 1)
 
 
 class Init(RunTest):

@@ -59,10 +59,13 @@ void check_program_names(const TomlValue& root, const sim::Programs& programs, P
                                                 "a `count`",
                                                 program_hosts_max));
   };
-  for (const sim::ProgramSection& node : programs.nodes)
-    check(*root.find("node")->find(node.name), node, true);
-  for (const sim::ProgramSection& client : programs.clients)
-    check(*root.find("client")->find(client.name), client, false);
+  // Finding a section takes linear time, so the checks end when there are too many.
+  for (const sim::ProgramSection& node : programs.nodes) {
+    if (hosts <= program_hosts_max) check(*root.find("node")->find(node.name), node, true);
+  }
+  for (const sim::ProgramSection& client : programs.clients) {
+    if (hosts <= program_hosts_max) check(*root.find("client")->find(client.name), client, false);
+  }
 }
 
 }  // namespace piccolo::programs
