@@ -323,6 +323,8 @@ void WorldImpl::start(Process& process) {
 void WorldImpl::end(Process& process, bool killed) {
   ProcessInstance& instance = *process.alive;
   PICCOLO_ASSERT(instance.executor.current() == nullptr, "a program cannot end its own process");
+  // Closes that have run out of time are no leak of the program, so observers must not see them.
+  if (!killed) instance.closers.clear();
   instance.lateness.process_ends();
   record(EventKind::process_ended, process.id, killed ? 1 : 0);
   if (const std::exception_ptr exception = instance.root->exception()) {

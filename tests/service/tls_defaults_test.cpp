@@ -149,12 +149,25 @@ TEST_CASE("sim: a process closes its TLS streams when it exits, but not when it 
   }
 }
 
+// The check `no_leak` counts sockets in the same way.
+struct SocketsAtExit final : Observer {
+  void process_ended(ProcessId process, bool /*killed*/) override {
+    count += world->open_sockets(process);
+  }
+
+  const World* world = nullptr;
+  std::size_t count = 0;
+};
+
 TEST_CASE("sim: an exit waits two seconds for a TLS peer that does not close") {
   Transfer transfer;
   transfer.waits = transfer.never_closes = true;
   WorldOptions on_time;
   on_time.lateness = false;
+  SocketsAtExit leaked;
   World world(1, on_time);
+  leaked.world = &world;
+  world.add_observer(leaked);
   const ProcessId sender = transfer.start_in(world);
   REQUIRE(world.run_until(TimePoint(10s)));
   world.stop(sender);
@@ -162,6 +175,7 @@ TEST_CASE("sim: an exit waits two seconds for a TLS peer that does not close") {
   CHECK(world.is_draining(sender));
   REQUIRE(world.run_until(TimePoint(12s)));
   CHECK(!world.running(sender));
+  CHECK(leaked.count == 0);
   CHECK(transfer.end == "end");
 }
 
