@@ -227,8 +227,10 @@ StreamBackend::Progress Channel::progress() noexcept {
   const Progress below = below_.backend()->progress();
   const std::uint64_t acknowledged = sent_end_ - std::min(sent_end_, below.unacknowledged);
   const std::uint64_t missing = payload_end_ - std::min(payload_end_, acknowledged);
+  // Until the writer resumes, `sent_end_` lacks the bytes of its last write.
+  const bool is_exact = sent_end_ == sending_end_;
   return {.unacknowledged = missing,
-          .is_lost = missing > 0 && (below.is_lost || output_error_),
+          .is_lost = missing > 0 && (output_error_ || (below.is_lost && is_exact)),
           .is_buffered = !output_error_ && sent_end_ < output_end(),
           .undecoded = undecoded_,
           .unanswered_for = below.unanswered_for};
