@@ -49,13 +49,14 @@ int next_stop(const os::ChildProcess& child) {
   return info.si_status;
 }
 
-// The instructions from the next mark to the one after it.
-std::uint64_t count_between_marks(const os::ChildProcess& child) {
+// The instructions from the next mark to the one after it. Steps are slow, so it stops counting at
+// `limit`.
+std::uint64_t count_between_marks(const os::ChildProcess& child, std::uint64_t limit) {
   REQUIRE(next_stop(child) == SIGUSR1);
   std::uint64_t steps = 0;
   do {
-    ::ptrace(PTRACE_SINGLESTEP, child.id(), nullptr, nullptr);
     ++steps;
+    ::ptrace(steps < limit ? PTRACE_SINGLESTEP : PTRACE_CONT, child.id(), nullptr, nullptr);
   } while (next_stop(child) != SIGUSR1);
   return steps;
 }
@@ -65,22 +66,23 @@ struct Cost {
   std::uint64_t client = 0;
 };
 
-Cost cost_among(int others) {
+Cost cost_among(int others, const Cost& limit) {
   const os::ChildProcess child([others] {
     ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr);
     conformance::run(conformance::Backend::sim,
                      [others](Env& env) { return cancel_among(env, others); });
   });
-  const std::uint64_t whole_path = count_between_marks(child);
+  const std::uint64_t whole_path = count_between_marks(child, limit.whole_path);
   ::ptrace(PTRACE_CONT, child.id(), nullptr, nullptr);
-  return {whole_path, count_between_marks(child)};
+  return {whole_path, count_between_marks(child, limit.client)};
 }
 
 TEST_CASE("a cancellation costs about as much among 20,000 calls as among 20") {
-  const Cost few = cost_among(20);
-  const Cost many = cost_among(20'000);
-  CHECK(many.whole_path < 2 * few.whole_path);
-  CHECK(many.client < 3 * few.client);
+  const Cost few = cost_among(20, {UINT64_MAX, UINT64_MAX});
+  const Cost limit{2 * few.whole_path, 3 * few.client};
+  const Cost many = cost_among(20'000, limit);
+  CHECK(many.whole_path < limit.whole_path);
+  CHECK(many.client < limit.client);
 }
 
 }  // namespace piccolo::service_test::cancel_cost

@@ -73,7 +73,7 @@ BOTH_WORLDS("a reply may decode to `decoded_bytes_max`") {
     RpcPair pair(env);
     pair.server.on<Get>([](const Get&) { return shelves_of(2000); });
     const rpc::Options options{.memory_bytes_max = 1'000'000, .decoded_bytes_max = limit};
-    rpc::Client client(env, HostPort("127.0.0.1", pair.local.port), nullptr, options);
+    rpc::Peer client(env, HostPort("127.0.0.1", pair.local.port), nullptr, options);
     Scope running(env.executor);
     running.spawn(client.run());
     const Get request;
