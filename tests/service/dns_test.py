@@ -16,7 +16,8 @@ if unshare is None:
     print("skipped: this machine does not permit network namespaces")
     sys.exit(SKIPPED)
 with tempfile.TemporaryDirectory() as directory:
-    Path(directory, "resolv.conf").write_text("nameserver 127.0.0.1\nnameserver 127.0.0.2\nsearch example\noptions timeout:30 attempts:1\n")
+    Path(directory, "resolv.conf").write_text(
+        "nameserver 127.0.0.1\nnameserver 127.0.0.2\nsearch example\noptions timeout:30 attempts:1\n")
     Path(directory, "nsswitch.conf").write_text("hosts: files dns\n")
     Path(directory, "hosts").write_text("127.0.0.1 localhost\n127.0.0.3\tother.test Listed.test # pods.test\n")
     done = subprocess.run([*unshare, "sh", "-c", SET_UP, sys.argv[1]], cwd=directory, check=False,
