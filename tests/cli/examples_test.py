@@ -106,8 +106,9 @@ class Store(StoreTest):
     def test_the_examples_work(self) -> None:
         """With free ports in place of the default ones."""
         examples = examples_of()
-        _, port, client_port = self.start_node()
+        node, port, client_port = self.start_node()
         second = free_ports(2)
+        self.restart_with_hosts(node, port, second)
         self.start("node", "--directory", "second", "--bind-port", str(second), "--client-port", str(second + 1),
                    "--peer", f"127.0.0.1:{port}", "--peer", f"127.0.0.1:{second}", "--log-level", "off")
         for command in ("status", "member", "member list", "backup", "restore", "member add", "member lead", "member remove"):
