@@ -118,9 +118,9 @@ int run_restore_command(const RestoreOptions& options) {
   if (!complaint.empty()) throw sim::UsageError(fmt::format("{} {}", options.file, complaint));
   fmt::print("{}", report);
   fmt::print(
-      "`{}` now holds a new store with one member, {}. Start it with this directory, then add "
-      "others with `piccolo member add`. Do not restore on them as well: that would create "
-      "separate stores\n",
+      "`{}` now holds a new store with one member, {}. Start it with this directory, and with all "
+      "future members in `hosts`. Then add the others with `piccolo member add`. Do not restore "
+      "on them as well: that would create separate stores\n",
       folder, address);
   return sim::exit_passed;
 }
