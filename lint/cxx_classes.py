@@ -24,23 +24,31 @@ class Member(NamedTuple):
     line: int
     lines: range  # of its whole declaration
     guard: Guard  # within the class
+    start: int  # the index of the first token of its declaration
+    is_bit_field: bool
 
 
 class Function(NamedTuple):
     """A member function."""
     line: int
     guard: Guard  # within the class
-    is_plain: bool  # it has no parameters, and is not const
-    body: list[str] | None  # its tokens, unless a part of it is elsewhere
+    is_plain: bool  # it takes no arguments, and is not const
+    head: list[str]  # its tokens before the body
+    body: list[str] | None  # its tokens, unless a part of it is elsewhere. The object is always spelled `this`.
 
 
-@dataclass
+@dataclass(eq=False)
 class Class:
-    """A class or struct."""
-    name: str
-    bases: list[str]  # an empty name stands for one that is qualified or a template
+    """A class or struct. The numbers are indexes of tokens in its source."""
+    source: Source
+    key: int  # the keyword `class` or `struct`
+    body: int = 0  # the opening brace
+    path: tuple[str, ...] = ()  # the parts of its name, as in `struct Outer::Inner {`
+    bases: list[int] = field(default_factory=list)  # where each one begins
     words: set[str] = field(default_factory=set)  # of its declarations, outside of all brackets
     members: list[Member] = field(default_factory=list)
+    statics: set[str] = field(default_factory=set)  # the words in the declarations of its static data members
+    references: set[str] = field(default_factory=set)  # the data members that are references or contain some
     functions: dict[str, list[Function]] = field(default_factory=dict)
 
 
@@ -48,7 +56,7 @@ def looks_like_macro(word: str) -> bool:
     return bool(re.fullmatch(r"[A-Z_][A-Z\d_]+", word))
 
 
-def _after(source: Source, index: int) -> int:
+def after(source: Source, index: int) -> int:
     """The index after a token, or after the brackets or template arguments that it opens."""
     if source.at(index) in CLOSER:
         return int(source.after_group(index))
@@ -62,14 +70,14 @@ def _after(source: Source, index: int) -> int:
     return index + 1
 
 
-def _outer_tokens(source: Source, begin: int, end: int) -> Iterator[int]:
+def outer_tokens(source: Source, begin: int, end: int) -> Iterator[int]:
     """Skips what is inside of brackets, and all of attributes and template arguments."""
     while begin < end:
         text = source.at(begin)
         is_argument = text == "<" or (text == "(" and source.at(begin - 1) in _NO_CALLS)
         if not is_argument and text not in _NO_CALLS - {"decltype"} and (text, source.at(begin + 1)) != ("[", "["):
             yield begin
-        begin = _after(source, begin)
+        begin = after(source, begin)
 
 
 def _is_function(words: list[str]) -> bool:
@@ -80,7 +88,7 @@ def _declarations(source: Source, body: int) -> Iterator[list[int]]:
     """The outer tokens of each declaration in a class, including its `;` or the `{` of its function body."""
     tokens: list[int] = []
     words: list[str] = []
-    for here in _outer_tokens(source, body + 1, source.match[body]):
+    for here in outer_tokens(source, body + 1, source.match[body]):
         text = source.at(here)
         is_label = text == ":" and not _ACCESS.isdisjoint(words[-2:])
         is_initializer = ":" in words and is_word(words[-1])  # of a constructor
@@ -124,6 +132,14 @@ def _declarators(source: Source, declaration: list[int]) -> Iterator[list[int]]:
             has_type = True
 
 
+def _with_this(body: list[str], name: str) -> list[str]:
+    """Writes `this->a` for `(*this).a`, and for `self.a` if `self` is the name of the explicit object parameter."""
+    text = " ".join(body).replace("( * this ) . ", "this -> ")
+    if name:
+        text = re.sub(rf"\b{name}\b", "this", re.sub(rf"\b{name} \. (?=\w)", "this -> ", text))
+    return text.split()
+
+
 def _body(source: Source, begin: int) -> list[str] | None:
     if source.at(begin) != "{" or begin not in source.match:
         return None
@@ -133,55 +149,79 @@ def _body(source: Source, begin: int) -> list[str] | None:
     return [source.at(each) for each in range(begin, source.match[begin] + 1)]
 
 
+def function_at(source: Source, first: int, name: int, last: int, guard: Guard) -> Function:
+    """Reads a function, given the indexes of its first token, of its name, and of the `;` or `{` that ends its head."""
+    end = source.after_group(name + 1)
+    parameters = [source.at(each) for each in outer_tokens(source, name + 2, end - 1)]
+    has_object = parameters[:1] == ["this"]
+    is_plain = parameters in ([], ["void"]) and source.at(end) != "const"
+    if has_object and "," not in parameters:
+        is_plain = "const" not in parameters and not {"&", "&&"}.isdisjoint(parameters)
+    object_name = parameters[[*parameters, ","].index(",") - 1] if has_object else ""
+    body = _body(source, last)
+    return Function(source.tokens[name].line, guard, is_plain, [source.at(each) for each in range(first, last)],
+                    body and _with_this(body, object_name if is_word(object_name) else ""))
+
+
 def _add_declaration(owner: Class, source: Source, declaration: list[int], guards: dict[int, Guard]) -> None:
     words = [source.at(each) for each in declaration]
     owner.words.update(words)
     if _is_function(words):
         for each in declaration:
             if source.at(each + 1) == "(":
-                line, after = source.tokens[each].line, source.after_group(each + 1)
-                is_plain = after - each == 3 + (source.at(each + 2) == "void") and source.at(after) != "const"
-                function = Function(line, guards[line], is_plain, _body(source, declaration[-1]))
+                function = function_at(source, declaration[0], each, declaration[-1], guards[source.tokens[each].line])
                 owner.functions.setdefault(source.at(each), []).append(function)
         return
+    if "static" in words:
+        owner.statics.update(words)
+    type_end = next((each for each in declaration if source.at(each) in ("=", "{")), declaration[-1])
+    if _NO_DATA.isdisjoint(words) and any(source.at(each) in ("&", "reference_wrapper")
+                                          for each in range(declaration[0], type_end)):
+        owner.references.add(source.at(type_end - 1))
     lines = range(source.tokens[declaration[0]].line, source.tokens[declaration[-1]].line + 1)
     for names in _declarators(source, declaration):
-        name = source.tokens[([each for each in names if not looks_like_macro(source.at(each))] or names)[-1]]
-        owner.members.append(Member(name.text, frozenset(map(source.at, names)), name.line, lines, guards[name.line]))
+        index = ([each for each in names if not looks_like_macro(source.at(each))] or names)[-1]
+        name = source.tokens[index]
+        owner.members.append(Member(name.text, frozenset(map(source.at, names)), name.line, lines, guards[name.line],
+                                    declaration[0], source.at(index + 1) == ":"))
 
 
-def _head(source: Source, key: int) -> tuple[Class, int] | None:
-    """The class that this `struct` or `class` defines, still without its members, and the index of its `{`."""
-    found, is_in_bases = Class("", []), False
-    for here in _outer_tokens(source, key + 1, len(source.tokens)):
+def _head(source: Source, key: int) -> Class | None:
+    """The class that this `struct` or `class` defines, still without its members."""
+    found = Class(source, key)
+    for here in outer_tokens(source, key + 1, len(source.tokens)):
         text = source.at(here)
         if text == "{":
-            return (found, here) if here in source.match else None
-        if text == ":" or (text == "," and is_in_bases):
-            is_in_bases = True
-            found.bases.append("")
+            found.body = here
+            return found if here in source.match else None
+        if text == ":" or (text == "," and found.bases):
+            found.bases.append(here + 1)
         elif not is_word(text) and text not in ("::", "..."):
             return None
-        elif is_in_bases:
-            found.bases[-1] = text if source.at(here - 1) != "::" and source.at(here + 1) != "<" else ""
-        elif text != "final":
-            found.name = text
+        elif is_word(text) and text != "final" and not found.bases:
+            found.path = (*found.path, text) if source.at(here - 1) == "::" else (text,)
     return None
+
+
+@cache
+def compiled(file: Source) -> Source:
+    """The file without the lines that are never compiled."""
+    guards = guards_of(file.code)
+    if None not in guards:
+        return file
+    return Source(file.path, "\n".join("" if guard is None else line for guard, line in zip(guards, file.code.split("\n"))))
 
 
 @cache
 def classes_of(file: Source) -> list[Class]:
     """All classes outside of the lines that are never compiled."""
-    guards = guards_of(file.code)
-    source = file
-    if None in guards:
-        source = Source(file.path, "\n".join("" if guard is None else line for guard, line in zip(guards, file.code.split("\n"))))
+    guards, source = guards_of(file.code), compiled(file)
     classes = []
     for key, token in enumerate(source.tokens):
-        head = _head(source, key) if token.text in ("struct", "class") and source.at(key - 1) != "enum" else None
-        if head is None:
+        found = _head(source, key) if token.text in ("struct", "class") and source.at(key - 1) != "enum" else None
+        if found is None:
             continue
-        found, body = head
+        body = found.body
         outside = guards[source.tokens[body].line - 1] or frozenset()
         lines = range(source.tokens[body].line, source.tokens[source.match[body]].line + 1)
         inner = {line: (guards[line - 1] or frozenset()) - outside for line in lines}

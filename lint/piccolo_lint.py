@@ -62,11 +62,10 @@ def report(path, findings, rules):
         print(f"{path}:{line}: error: {rules[rule]} [{rule}]")
 
 
-def report_fields(path, source, headers):
+def report_fields(path, source, findings):
     """Prints the members that fields() leaves out, and returns their number."""
     exempt, rule = exemptions(source.text), rules_fields.RULE
-    missing = [each for each in rules_fields.check(source, headers)
-               if not any(is_exempt(exempt, line, rule) for line in each.lines)]
+    missing = [each for each in findings if not any(is_exempt(exempt, line, rule) for line in each.lines)]
     for each in missing:
         report(path, [(each.line, rule)], {rule: each.message})
     return len(missing)
@@ -112,14 +111,13 @@ def main():
             parser.error(f"cannot read `{file}`; give C++ sources")
     sources = read_all(arguments.files, arguments.folders)
     allowed = rules_determinism.BETWEEN_MACHINES | set(arguments.allow)
+    included = {source: [sources[header][0] for header in sorted(headers)] for source, headers in sources.values()}
+    missing = {} if rules_fields.RULE in allowed else rules_fields.check(included)
     count = 0
-    for path, (source, headers) in sorted(sources.items()):
-        included = [sources[header][0] for header in sorted(headers)]
-        findings = [found for found in check(source, included) if found[1] not in allowed]
+    for path, (source, _) in sorted(sources.items()):
+        findings = [found for found in check(source, included[source]) if found[1] not in allowed]
         report(path, findings, RULES)
-        count += len(findings)
-        if rules_fields.RULE not in allowed:
-            count += report_fields(path, source, included)
+        count += len(findings) + report_fields(path, source, missing.get(source, []))
     return 1 if count else 0
 
 

@@ -144,6 +144,151 @@ struct Generated : Till { static constexpr int version = 2; int cents; FIELDS(to
 struct NeverEncoded : Till { int socket; };
 struct Foreign : other::Till { int cents; auto fields() { return std::tie(cents); } };
 """
+QUALIFIED_BASES = """
+namespace v1 { struct Bank { int a; auto fields() { return std::tie(a); } }; }
+namespace v2::inner { struct Bank { int b; auto fields() { return std::tie(b); } }; }
+struct Added : v1::Bank { static constexpr int version = 2; int lost; };  // missing
+struct Dropped : public ::v1::Bank { int c; auto fields() { return std::tie(c); } };  // missing
+struct Bank : v1::Bank { static constexpr int version = 2; int lost; };  // missing
+struct Right : v2::inner::Bank { int c; auto fields() { return std::tie(b, c); } };
+struct Joined : v1::Bank { int c; auto fields() { return std::tuple_cat(v1::Bank::fields(), std::tie(c)); } };
+struct Cast : v1::Bank { int c; auto fields() { return std::tie(static_cast<v1::Bank&>(*this), c); } };
+namespace v2 { struct Near : inner::Bank { auto fields() { return std::tie(); } }; }  // missing
+namespace v3 { using namespace v1; struct Used : Added { static constexpr int version = 3; int more; }; }  // missing
+namespace old = v1;
+using Previous = old::Bank;
+struct Aliased : Previous { static constexpr int version = 2; int lost; };  // missing
+inline namespace v4 { namespace { struct Till { int t; auto fields() { return std::tie(t); } }; } }
+struct Inlined : Till { auto fields() { return std::tie(); } };  // missing
+template <class T> struct Box { T item; auto fields() { return std::tie(item); } };
+struct Boxed : Box<int> { int c; auto fields() { return std::tie(c); } };  // missing
+struct Outer { struct Entry { int e; auto fields() { return std::tie(e); } }; };
+struct Nested : Outer::Entry { auto fields() { return std::tie(); } };  // missing
+"""
+OTHER_BASES = """
+struct Till { int t; auto fields() { return std::tie(t); } };
+struct Dropped : Till { auto fields() { return std::tie(); } };  // missing
+namespace hidden { struct Base { int h; auto fields() { return std::tie(h); } }; }
+struct NotVisible : Base { auto fields() { return std::tie(); } };
+namespace a { using Till = library::Till; struct Alias : Till { auto fields() { return std::tie(); } }; }
+namespace b { using library::Till; struct Declared : Till { auto fields() { return std::tie(); } }; }
+namespace c { typedef library::Till Till; struct Typedef : Till { auto fields() { return std::tie(); } }; }
+namespace d { namespace hidden {} struct Shadowed : hidden::Base { auto fields() { return std::tie(); } }; }
+namespace e { struct Early : Base { auto fields() { return std::tie(); } }; using hidden::Base; }
+template <class Till> struct Parameter : Till { auto fields() { return std::tie(); } };
+struct First { struct Till {}; };
+struct Second : First { struct Inherited : Till { auto fields() { return std::tie(); } }; };
+template <class T> struct Box { T item; auto fields() { return std::tie(item); } };
+template <> struct Box<void> {};
+struct Specialised : Box<void> { auto fields() { return std::tie(); } };
+template <int N> struct Count : Count<N - 1> { auto fields() { return std::tie(); } };
+namespace f { using namespace a; }
+namespace a { using namespace f; struct Cycle : Unknown { auto fields() { return std::tie(); } }; }
+void one() { struct Local { int l; auto fields() { return std::tie(l); } }; }
+void two() { struct User : Local { auto fields() { return std::tie(); } }; }
+"""
+ENCODED = """
+struct Acc { int a; auto fields() { return std::tie(a); } };
+struct Value : Acc { int lost; };  // missing
+struct Deep : Acc { int lost; };  // missing
+struct Middle : Acc { int lost; };  // missing
+struct Last : Middle {};
+struct Answer : Acc { int lost; };  // missing
+struct Command : Acc { int lost; };  // missing
+using Table = std::vector<std::pair<std::array<int, 2>, std::unique_ptr<Deep>>>;
+struct State {
+  using Commands = std::tuple<Command>;
+  struct Inner : Acc { int lost; } inner;  // missing
+  std::map<int, Value> values;
+  Table table;
+  Last first, last;
+  auto fields() { return std::tie(inner, values, this->table, first, last); }
+};
+struct Ask { using Reply = std::optional<Answer>; static auto fields() { return std::tie(); } };
+struct AskMore : Ask { static constexpr std::string_view name = "AskMore"; int lost; };  // missing
+struct Node;
+struct Tree { std::unique_ptr<Node> root; auto fields() { return std::tie(root); } };
+struct Node : Acc { int lost; };  // missing
+struct Upgraded : State { int lost; };  // missing
+auto test() { return replication::upgrade_world<State, Upgraded>(); }
+struct Served : State { int lost; };  // missing
+struct Applies : State { int lost; void apply(const Command&); };  // missing
+int main(int argc, char** argv) { return replication::run_main<Served>(argc, argv); }
+"""
+NOT_ENCODED = """
+struct Acc { int a; int lost; auto fields() { return std::tie(a); } };  // missing
+struct Live : Acc { using Key = int; static constexpr int size = 2; int socket; };
+template <class T> struct Id { int number; auto fields() { return std::tie(number); } };
+struct State {
+  Id<Live> id;
+  Live::Key key;
+  std::array<char, sizeof(Live) + Live::size> bytes;
+  std::conditional_t<true, int, Live> chosen;
+  Live parts, sliced, passed;
+  std::map<int, Live> cache;  // NOLINT(fields-missing)
+#ifdef NEVER
+  Live optional;
+#endif
+  auto fields() { return std::tie(id, key, bytes, chosen, parts.a, static_cast<Acc&>(sliced), part_of(passed), optional); }
+};
+struct Shadow { enum class Live { no, yes }; Live live; auto fields() { return std::tie(live); } };
+template <class Live> struct Generic { Live live; auto fields() { return std::tie(live); } };
+struct Sliced { Live old; auto fields() { return std::tie(old); } auto snapshot() const; void restore(std::string_view); };
+namespace inner { struct Live; struct Later { std::unique_ptr<Live> live; auto fields() { return std::tie(live); } }; }
+struct Old { Live value; };
+struct Hides : Old { int value; auto fields() { return std::tie(value); } };
+struct Holder : Acc { Live live; };
+struct Handler : Acc { int version; Reply handle(); void apply(); };
+struct Machine { using Commands = std::tuple<>; int a; auto fields() { return std::tie(a); } };
+struct Model : Machine { std::vector<int> history; };
+struct Request { using Reply = bool; int a; auto fields() { return std::tie(a); } };
+struct Queued : Request { int retries, since; };
+struct NoRequest { using Reply = Live; };
+struct Custom : Acc { int more; };
+struct OwnCodec { using Reply = Custom; static auto fields() { return std::tie(); } };
+template <> struct piccolo::rpc::Codec<Custom> {};
+"""
+SPELLINGS = """
+struct Asserts { int a, lost; auto fields() { PICCOLO_ASSERT(a >= 0, "x"); return std::tie(a); } };  // missing
+struct Named { int a, lost; auto fields() { if (a) assert(lost < LIMIT); return std::tie(a); } };  // missing
+struct Self { int a, lost; auto fields(this auto& self) { return std::tie(self.a); } };  // missing
+struct Typed { int a, lost; template <class S> auto fields(this S&& me) { return std::tie(me.a); } };  // missing
+struct Star { int a, lost; auto fields() { return std::tie((*this).a); } };  // missing
+struct Round { int a, lost; auto fields() { return std::tuple<int&>(a); } };  // missing
+struct Curly { std::map<int, int> a, lost; auto fields() { return std::tuple<std::map<int, int>&>{a}; } };  // missing
+struct Trailing { int a, lost; auto fields() noexcept -> std::tuple<int&> { return {a}; } };  // missing
+struct Leading { int a, b, lost; std::tuple<int&, int&> fields() { return {a, b}; } };  // missing
+struct Wrapped { int a, lost; auto fields() { return std::make_tuple(std::ref(a)); } };  // missing
+
+struct Returns { int a, b; auto fields() { if constexpr (all) RETURN_ALL(); else return std::tie(a); } };
+struct Checked { int a, b; auto fields() { return std::tuple_cat(std::tie(a), CHECK_AND_TIE(b)); } };
+struct Binds { int a, b; auto fields(this auto& self) { auto& [...all] = self; return std::tie(all...); } };
+struct Passes { int a, b; auto fields(this auto&& self) { return std::tie(self.a, second(self)); } };
+struct Points { int a, b; auto fields(this auto& self) { return std::tie(self.a, self.*other); } };
+struct Hook { int a, b; auto fields(this auto& self) { return std::tuple_cat(std::tie(self.a), self.more()); } };
+struct Helper { int a, b; auto& second(this auto& self) { return self.b; } auto fields() { return std::tie(a, second()); } };
+struct Constant { int a, b; auto fields(this const Constant& self) { return std::tie(self.a); } };
+struct Copies { int a, b; std::tuple<int> fields() { return {a}; } };
+struct Views { int a, b; auto fields() { return std::tuple<const int&>(a); } };
+struct Stored { int a, b; std::tuple<int&, int&> all{a, b}; auto fields() { return std::tuple<int&, int&>(all); } };
+struct Refers { int a; int& alias = a; auto fields() { return std::tie(alias); } };
+"""
+OUTSIDE = """
+struct Plain { int a, lost; std::tuple<int&> fields(); };  // missing
+std::tuple<int&> Plain::fields() { return std::tie(a); }
+namespace v1 { struct Till { int a, b, lost; auto fields() -> std::tuple<int&, int&>; int& second(); }; }  // missing
+namespace v2 { struct Till { int a, lost; std::tuple<int&, int&> fields(); }; }
+inline auto v1::Till::fields() -> std::tuple<int&, int&> { return {a, second()}; }
+namespace v1 { int& Till::second() { return b; } }
+namespace v2 { std::tuple<int&, int&> Till::fields() { return {a, lost}; } }
+template <class T> struct Box { T a, lost; auto fields(); };  // missing
+template <class T> auto Box<T>::fields() { return std::tie(a); }
+namespace v3 { struct Plain { int a, b; std::tuple<int&, int&> fields(); }; }
+struct Overloads { int a, b; int& get(int); int& get(long); auto fields() { return std::tie(a, get(1L)); } };
+int& Overloads::get(int) { return a; }
+struct Called { int a, b; std::tuple<int&, int&> fields(); };
+void use(Called& called) { if (called.Called::fields() == other) { std::tie(called); } }
+"""
 
 
 def lint(source, *options):
@@ -175,10 +320,40 @@ class Fields(unittest.TestCase):
     def test_derived_structs(self):
         self.expect_marked_errors(BASES)
 
+    def test_a_base_can_have_a_qualified_name(self):
+        self.expect_marked_errors(QUALIFIED_BASES)
+
+    def test_a_base_is_not_confused_with_another_class_of_its_name(self):
+        self.expect_marked_errors(OTHER_BASES)
+
+    def test_a_derived_struct_is_checked_if_it_is_encoded(self):
+        self.expect_marked_errors(ENCODED)
+
+    def test_other_derived_structs_are_not_checked(self):
+        self.expect_marked_errors(NOT_ENCODED)
+
+    def test_other_ways_to_write_fields(self):
+        self.expect_marked_errors(SPELLINGS)
+
+    def test_fields_can_be_defined_outside_of_the_struct(self):
+        self.expect_marked_errors(OUTSIDE)
+
+    def test_the_base_and_the_use_can_be_in_other_files(self):
+        with tempfile.TemporaryDirectory() as directory:
+            root = Path(directory).resolve()
+            (root / "base.hpp").write_text("namespace v1 { struct Acc { int a; auto fields() { return std::tie(a); } }; }")
+            (root / "all.hpp").write_text('#include "base.hpp"')
+            (root / "derived.hpp").write_text('#include "all.hpp"\nstruct Acc : v1::Acc { int lost; };')
+            done = lint('#include "derived.hpp"\nstruct State { Acc acc; auto fields() { return std::tie(acc); } };', "-I", root)
+            self.assertEqual(re.findall(r"(.*): error: ", done.stdout), [f"{root}/derived.hpp:2"], done.stdout + done.stderr)
+
     def test_the_message_gives_the_fixes(self):
         message = lint("struct Till { int total, version = 2; auto fields() { return std::tie(total); } };").stdout
         for part in ("`version`", "`static constexpr int version`", "at the end of std::tie", "// NOLINT(fields-missing)"):
             self.assertIn(part, message)
+
+    def test_the_message_does_not_ask_to_tie_a_bit_field(self):
+        self.assertIn("remove its width", lint("struct Flags { int a : 3; auto fields() { return std::tie(); } };").stdout)
 
     def test_the_rule_can_be_allowed(self):
         self.assertEqual(lint(SOURCE, "--allow", "fields-missing").returncode, 0)
