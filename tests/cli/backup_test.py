@@ -101,15 +101,18 @@ class Backup(StoreTest):
 
     def test_force_replaces_no_input_under_any_name(self):
         config, key = self.folder / "node.toml", self.folder / "key.part"
-        config.write_text(f'[tls]\nca = "{self.folder}/ca"\ncertificate = "{self.folder}/crt"\nkey = "{key}"\n')
+        config.write_text(f'[tls]\nca = "{self.folder}/ca"\ncertificate = "{self.folder}/crt"\nkey = "{key}"\n'
+                          'members = "off"\nclients = "off"\n')
         key.write_text("secret")
-        (self.folder / "data").mkdir()
         (self.folder / "symbolic").symlink_to("key.part")
         (self.folder / "hard").hardlink_to(key)
         (self.folder / "dangling").symlink_to("key")  # its temporary file would be the key
-        for source in (["127.0.0.1:1"], ["--directory", str(self.folder / "data")]):
+        node, _, client_port = self.start_node()
+        for source in ([f"127.0.0.1:{client_port}"], ["--directory", str(self.folder / "data")]):
             for name in ("node.toml", "key.part", "data/../key.part", "symbolic", "hard", "key", "dangling"):
                 self.refuse(["backup", "--force", "-o", str(self.folder / name), "-c", str(config), *source], "is an input")
+            node.kill()
+            node.wait()
         self.assertEqual(key.read_text(), "secret")
 
     def test_a_backup_from_the_future_needs_a_flag(self):

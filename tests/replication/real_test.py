@@ -472,12 +472,16 @@ class Recovery(Group):
         self.ask("backup", "copy", "--force")
 
     def test_force_replaces_no_tls_file_of_the_command(self):
+        self.tls = True
         self.make_certificates("127.0.0.1")
         before = self.files("tls")
         (self.directory / "symbolic").symlink_to("tls/client-app.key")
         (self.directory / "hard").hardlink_to(self.directory / "tls/client-app.key")
-        (self.directory / "a").mkdir()
+        self.start("a")
+        self.until_ready()
         for source in ["--to", self.client["a"]], ["--directory", "a"]:
+            if "--directory" in source:
+                self.stop("a")
             for path in "tls/ca.crt", "tls/client-app.crt", "a/../tls/client-app.key", "symbolic", "hard":
                 self.assertIn("is an input", self.expect(2, "backup", path, "--force", "--identity", "tls/client-app", *source))
         self.assertEqual(self.files("tls"), before)
