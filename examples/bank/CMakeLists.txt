@@ -11,3 +11,7 @@ add_executable(bank_pay pay.cpp)
 target_link_libraries(bank_pay PRIVATE ${example_options} piccolo::replication piccolo::net_real)
 add_executable(bank_world world.cpp)
 target_link_libraries(bank_world PRIVATE ${example_options} piccolo::replication_world)
+
+# The build fails if fields() leaves out a data member, or if code that runs in the simulator is not deterministic.
+piccolo_lint(bank)
+piccolo_lint(bank_world)

@@ -16,3 +16,7 @@ add_executable(gateway_node node.cpp)
 target_link_libraries(gateway_node PRIVATE ${example_options} gateway piccolo::net_real piccolo::config CLI11::CLI11)
 add_executable(gateway_world world.cpp)
 target_link_libraries(gateway_world PRIVATE ${example_options} gateway piccolo::sim)
+
+# The build fails if fields() leaves out a data member, or if code that runs in the simulator is not deterministic.
+piccolo_lint(gateway)
+piccolo_lint(gateway_world)

@@ -13,3 +13,7 @@ add_executable(journal_node node.cpp)
 target_link_libraries(journal_node PRIVATE ${example_options} journal piccolo::net_real piccolo::config CLI11::CLI11)
 add_executable(journal_world world.cpp)
 target_link_libraries(journal_world PRIVATE ${example_options} journal piccolo::sim)
+
+# The build fails if fields() leaves out a data member, or if code that runs in the simulator is not deterministic.
+piccolo_lint(journal)
+piccolo_lint(journal_world)

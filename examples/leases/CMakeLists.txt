@@ -13,3 +13,7 @@ add_executable(leases_subscriber subscriber.cpp)
 target_link_libraries(leases_subscriber PRIVATE ${example_options} piccolo::replication piccolo::net_real)
 add_executable(leases_world world.cpp)
 target_link_libraries(leases_world PRIVATE ${example_options} piccolo::replication_world)
+
+# The build fails if fields() leaves out a data member, or if code that runs in the simulator is not deterministic.
+piccolo_lint(leases)
+piccolo_lint(leases_world)
