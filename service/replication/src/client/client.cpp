@@ -98,9 +98,11 @@ Task<Result<void>> ClientBase::Impl::administer(Administer::Action action, std::
   const bool is_gone = action == Administer::Action::remove && reply.error() == Error::not_a_member;
   if (is_gone && attempts.is_under_way) co_return Result<void>();
   // Otherwise, either an attempt without an answer has removed it, or it never was a member.
-  const bool was_cut_off = reply.error() == Error::no_leader ||
-                           reply.error() == Error::no_majority ||
-                           reply.error() == Error::other_group;
+  // `not_permitted` does not rule out a change either, because an earlier leader may have had other
+  // `administrators`.
+  const bool was_cut_off =
+      reply.error() == Error::no_leader || reply.error() == Error::no_majority ||
+      reply.error() == Error::other_group || reply.error() == Error::not_permitted;
   if (attempts.is_unsure && (is_gone || was_cut_off))
     co_return detail::fail(Error::outcome_unknown);
   co_return failure(reply.error());

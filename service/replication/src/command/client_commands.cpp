@@ -109,9 +109,9 @@ Task<void> ClientCommand::change_members(ClientBase& client) const {
   const Result<void> done = co_await std::move(change);
   if (!done && done.error() == Error::outcome_unknown) {
     throw UnknownOutcome(
-        fmt::format("`{}` is not complete after {}, and the leader may still carry it out. "
-                    "`status` shows whether it reaches {}",
-                    command, format_duration(timeout_), address));
+        fmt::format("`{}` has not been confirmed, but the leader may have carried it out, or may "
+                    "still do so. `status` shows whether it reaches {}",
+                    command, address));
   }
   if (!done) throw_failure(command, done.error(), true);
   fmt::print("{} {}\n", address,
