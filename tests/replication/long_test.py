@@ -1,7 +1,9 @@
-"""The real members of `./dev test-long replication`: long_test.py BIN OLD_TALLY
+"""The real members of `./dev test-long replication`: tests/upgrade/own_network python3 long_test.py BIN OLD_TALLY
 
 OLD_TALLY is the tally_node of the previous release, which tests/upgrade/build_tally builds."""
 
+import itertools
+import json
 import os
 import resource
 import shutil
@@ -11,13 +13,13 @@ import sys
 import unittest
 from pathlib import Path
 
-from real_group import Group
+from real_group import TALLY, Group
 
 OLD = Path(sys.argv.pop(1)).resolve()
 
 
-class RollingUpgrade(Group):
-    tls = True
+class Upgrade(Group):
+    """The steps of an upgrade, while the clients in `self.loads` run."""
 
     def see_progress(self):
         for load in self.loads:
@@ -52,6 +54,19 @@ class RollingUpgrade(Group):
         self.ask("member lead", self.address[name])
         self.see_progress()
         self.kill_leader()
+
+    def assert_counts(self, totals):
+        """`totals` has the number of acknowledged commands of each load, by the name of its counters."""
+        for name in self.members:  # each answers from its own data
+            self.until_ready(commands=sum(totals.values()) + 1)
+            self.ask("member lead", self.address[name])
+            for key, total in totals.items():
+                self.assertEqual(sum(int(self.ask("call", "Get", f"{key} {task}")) for task in range(16)), total)
+            self.assertNotRegex(self.log(name), "diverged|differs|Repairing")
+
+
+class RollingUpgrade(Upgrade):
+    tls = True
 
     def assert_not_upgraded(self, why):
         self.until_ready(version=1, format=2)
@@ -91,12 +106,7 @@ class RollingUpgrade(Group):
         self.until_status(lambda status: status["healthy"])
         self.ask("call", "Add", "stop", "1", program=OLD)
         totals = [load.total() for load in self.loads]
-        for name in self.members:  # each answers from its own data
-            self.until_ready(commands=sum(totals) + 1)
-            self.ask("member lead", self.address[name])
-            for total, key in zip(totals, ("counter", "new")):
-                self.assertEqual(sum(int(self.ask("call", "Get", f"{key} {task}")) for task in range(16)), total)
-            self.assertNotRegex(self.log(name), "diverged|differs|Repairing")
+        self.assert_counts(dict(zip(("counter", "new"), totals)))
         print(f"to version {version}: {totals[0]} commands of old clients, and {totals[1]} of new ones")
 
     def assert_old_program_is_refused(self):
@@ -119,6 +129,115 @@ class RollingUpgrade(Group):
     def test_the_state_machine_too(self):
         self.upgrade("2")
         self.assert_old_program_is_refused()
+
+
+class ChangelogSteps(Upgrade):
+    """A group that runs with the default options of 0.7.0 needs the steps of the changelog."""
+
+    administrators = None
+
+    def start_old_group(self):
+        self.members = list("abc")
+        for name in self.members:
+            self.start(name, program=OLD)
+        self.loads = [self.start_load(OLD)]
+        self.see_progress()
+        self.ask("backup", "copy", program=OLD)
+
+    def disturb_mixed_group(self):
+        """Each member leads once, and serves the tools of both releases. Then a follower is killed, and then the leader."""
+        for leader, follower in "ab", "bc", "ca":
+            for tool in OLD, TALLY:
+                self.until_ready()
+                self.ask("member lead", self.address[leader], program=tool)
+                self.ask("backup", "copy", program=tool)
+            self.stop(follower, signal.SIGKILL)
+            self.see_progress()
+            self.start_again(follower)
+            self.kill_leader()
+
+    def finish(self):
+        self.until_ready()
+        self.ask("call", "Add", "stop", "1")
+        total = self.loads[0].total()
+        self.assert_counts({"counter": total})
+        for tool in OLD, TALLY:
+            while not json.loads(self.ask("status", "--json", code=None, program=tool))["healthy"]:
+                self.until_ready()
+        print(f"{type(self).__name__}: {total} commands")
+
+
+class WithoutTls(ChangelogSteps):
+    ports = itertools.count(7000)
+
+    def reserve_port(self):
+        """Only tests/upgrade/own_network has this address, so the members are never exposed."""
+        return f"192.0.2.1:{next(self.ports)}"
+
+    def test_no_tls_is_added_with_the_new_program(self):
+        self.start_old_group()
+        self.stop("a")
+        self.assertIn("add --no-tls", self.expect(2, *self.serve_words("a"), version="1"))
+        self.start("a", "1", "--no-tls")
+        self.disturb_mixed_group()
+
+        self.until_ready()
+        self.stop("a")  # the way back
+        self.assertIn("--no-tls", self.expect(2, *self.serve_words("a"), "--no-tls", version="1", program=OLD))
+        self.start("a", program=OLD)
+
+        for name in self.members:
+            self.replace(name, signal.SIGKILL, "1", "--no-tls")
+        self.finish()
+
+
+class WithAdministrators(ChangelogSteps):
+    tls = True
+    leader_timeout = "1s"
+
+    def ask_as(self, identity, code, *words, **how):
+        return self.expect(code, *words, *(self.client[name] for name in self.members), "--timeout", "60s",
+                           "--identity", f"tls/{identity}", **how)
+
+    def assert_access(self, leader, permitted, refused=()):
+        """Checks which certificates this leader lets take a backup, with the tools of both releases."""
+        self.until_ready()
+        self.ask_as(permitted[0], 0, "member", "lead", self.address[leader])
+        for tool in OLD, TALLY:
+            for identity in permitted:
+                self.ask_as(identity, 0, "backup", "copy", program=tool)
+            for identity in refused:
+                self.assertIn("`administrators`", self.ask_as(identity, 1, "backup", "copy", program=tool))
+
+    def test_administrators_are_named_first(self):
+        member, client = "member-127.0.0.1", "client-app"
+        self.start_old_group()
+
+        # Without the step, a client certificate is refused whenever the upgraded member leads.
+        self.stop("a")
+        self.start("a")
+        self.assert_access("b", [member, client])
+        # The old leader hands over, and the new one then refuses to confirm that. The command must not deny the change.
+        self.assertIn("not been confirmed", self.ask_as(client, 3, "member", "lead", self.address["a"]))
+        self.assert_access("a", [member], refused=[client])
+
+        # An old leader admits only the listed names.
+        self.stop("a")
+        self.start("a", "1", "--administrators", "app", program=OLD)
+        self.assert_access("a", [client], refused=[member])
+
+        self.administrators = "app,127.0.0.1"
+        for name in self.members:
+            self.until_ready()
+            self.stop(name)
+            self.start(name, program=OLD)
+        self.replace("a", signal.SIGTERM, "1")
+        for leader in "ab":
+            self.assert_access(leader, [member, client])
+        self.disturb_mixed_group()
+        for name in "bc":
+            self.replace(name, signal.SIGKILL, "1")
+        self.finish()
 
 
 class Crowd(Group):
