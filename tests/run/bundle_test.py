@@ -1,15 +1,18 @@
 """bundle.tar.zst: one file that holds a failure."""
 
 import io
+import json
 import os
 import random
+import re
 import resource
 import shutil
 import subprocess
 import tarfile
+import tomllib
 from pathlib import Path
 
-from inputs_test import Project
+from inputs_test import FAILS, PROGRAMS, Project
 from support import main, piccolo
 from workspace import needs_plain_build
 
@@ -255,6 +258,112 @@ class PrivateFiles(BundleTest):
             self.write(name, "x", 0o644)
         self.write(".gitignore", "/config.js\nbuilt.js\n")
         self.assertEqual(self.private_of("cat c*.js jest.config.js ./built.js", "true"), {"config.js"})
+
+
+class DigestsOfWithheldFiles(BundleTest):
+    """A short password can be recovered from its digest, so no output may change when the password does."""
+
+    WITHHELD = ("closed", "ignored", "excluded", "copy", ".env", "../outside")
+    EXCLUDE = ("--bundle-exclude", "excluded")
+
+    def setUp(self):
+        super().setUp()
+        self.write(".gitignore", "ignored\n")
+        subprocess.run(["git", "init", "-q"], check=True)
+        self.command = f"cat settings {' '.join(self.WITHHELD)} >/dev/null; sh client.sh"
+        self.write("piccolo.toml", PROGRAMS.format(self.command), 0o644)
+        self.set_password("made-up-1")
+
+    def set_password(self, password):
+        for name in self.WITHHELD:
+            text = {".env": f"KEY={password}-key", "copy": f"{password}-key"}.get(name, password)
+            self.write(name, text, 0o600 if name.endswith(("closed", "outside")) else 0o644)
+
+    def assert_same_for_other_password(self, output):
+        first = output()
+        self.set_password("made-up-2")
+        self.assertEqual(output(), first)
+        return first
+
+    def repro_in(self, bundle):
+        (text,) = [content.decode() for member, content in members_of(bundle) if member.name == "repro.toml"]
+        return tomllib.loads(text)["repro"]
+
+    def assert_only_status(self, repro):
+        names = [str(self.top / "outside") if name == "../outside" else name for name in self.WITHHELD]
+        self.assertEqual([name for name in names if not repro["digests"][name].startswith("status:")], [])
+        self.assertRegex(repro["digests"]["settings"], "^xxh3:")
+
+    def changes(self):
+        """Makes the run look different, so that the replay compares all digests."""
+        self.write("repro.toml", re.sub(r'trace_hash = ".*"', 'trace_hash = "1"', Path("repro.toml").read_text()))
+        return self.result(1, ["replay", "repro.toml"])["repro"]["changes"]
+
+    def test_a_repro_file(self):
+        self.assert_only_status(self.assert_same_for_other_password(lambda: self.shrink(*self.EXCLUDE)["repro"]))
+        self.assertEqual(self.changes(), [])
+        self.write("closed", "a longer password", 0o600)
+        self.assertEqual(self.changes(), ["`closed` has changed"])
+
+    def test_a_bundle(self):
+        self.assert_only_status(self.assert_same_for_other_password(lambda: self.repro_in(self.make(*self.EXCLUDE))))
+
+    def test_including_a_file_in_a_bundle_gives_it_no_digest_in_repro_files(self):
+        bundle = self.make(*self.EXCLUDE, "--bundle-include", "*")
+        self.assertNotIn("closed (private)", self.listing)
+        self.assert_only_status(self.repro_in(bundle))
+        self.leave()
+        self.expect(0, ["shrink", bundle, "--jobs", "1", "-o", "new.toml"])
+        digests = tomllib.loads(Path("new.toml").read_text())["repro"]["digests"]
+        self.assertEqual([name for name in ("closed", "ignored", "copy") if not digests[name].startswith("status:")], [])
+
+    def test_files_that_are_supplied_to_a_bundle_stay_out_of_the_next_one(self):
+        bundle = self.make(*self.EXCLUDE)
+        self.leave()
+        supplied = ["--with", "checkout", "--with", f"outside:{self.top}/outside"]
+        self.assertNotIn("has changed", self.expect(1, ["replay", bundle, *supplied], "\nsame run"))
+        self.expect(0, ["shrink", bundle, *supplied, "--jobs", "1", "--out", "next"])
+        (newer,) = Path("next").glob("*/bundle.tar.zst")
+        self.assertEqual([member.name for member, content in members_of(newer) if b"made-up" in content], [])
+        self.assert_only_status(self.repro_in(newer))
+
+    def test_the_log_of_a_shard(self):
+        def inputs():
+            words = ["--node", "n=sleep 1000", "--client", self.command, "--faults", "none", "--duration", "1s"]
+            self.expect(1, [*words, "--seeds", "1..2", "--shard", "1/2", "--jsonl", "../log", *self.EXCLUDE],
+                        env=os.environ | {"TOKEN": Path("closed").read_text() + "-token"})
+            return json.loads(Path("../log").read_text().splitlines()[-1])["inputs"]
+
+        self.command += " $TOKEN"
+        found = self.assert_same_for_other_password(inputs)
+        self.assertEqual(found["size of the file closed"], "9")
+        self.assertRegex(found["file settings"], "^xxh3:")
+
+    def test_a_directory_with_one_digest(self):
+        self.write("client.sh", "cat data/*/* >/dev/null; " + FAILS)
+        for number in range(2000):
+            self.write(f"data/{number % 2}/{'n' * 220}{number}", "")
+        self.write("data/1/later", "public")
+        self.WITHHELD = (*self.WITHHELD, "data/0/closed")
+        self.set_password("made-up-1")
+        repro = self.assert_same_for_other_password(lambda: self.shrink(*self.EXCLUDE)["repro"])
+        self.assertEqual([repro["digests"][f"data/{each}/**"].split(":")[0] for each in (0, 1)], ["status", "xxh3"])
+        # As in the files of earlier releases, a digest now covers the content of a private file.
+        os.chmod("data/1/later", 0o600)
+        self.assertEqual(self.changes(), [])
+        self.write("data/0/closed", "a longer password")
+        self.assertEqual(self.changes(), ["`data/0/**` has changed"])
+
+    def test_a_world_in_cpp(self):
+        def digests():
+            subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "shrink", "1", "--faults", "none", "--duration", "1s",
+                            "--jobs", "1", "-o", "repro.toml"], capture_output=True, check=True)
+            return tomllib.loads(Path("repro.toml").read_text())["repro"]["digests"]
+
+        self.write("node", "#!/bin/sh\nsleep 1000\n")
+        self.write("a", "#!/bin/sh\ncat closed >/dev/null; " + FAILS)
+        self.write("final", "#!/bin/sh\n")
+        self.assertRegex(self.assert_same_for_other_password(digests)["/usr/bin/cat"], "^xxh3:")
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@
 #include <fstream>
 #include <memory>
 #include <ranges>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
@@ -160,8 +161,20 @@ Selection selection_of(const sim::ChosenWorld& chosen) {
     for (const std::string& path : tree->bundle().files.contents | std::views::keys) {
       if (!tree->overlaid(path)) selection.inherited.insert(path);
     }
+    selection.left_out_before = tree->bundle().left_out;
   }
   return selection;
+}
+
+// It has what all runs of this command have read. The failing one ends early, and `shrink`, `when`
+// and a fix get further.
+Bundle bundle_of(const sim::ChosenWorld& chosen, sim::Project project, const os::FrozenTree& tree) {
+  Bundle bundle;
+  bundle.project = std::move(project);
+  if (chosen.file) bundle.programs_file = tree.resolve(*chosen.file).value_or("");
+  if (const BundleTree* const own = open_tree()) bundle.programs_file = own->bundle().programs_file;
+  bundle.files = tree.index();
+  return bundle;
 }
 
 std::string warnings_of(const Selected& selected) {
@@ -360,27 +373,28 @@ class BundleExtension final : public programs::ProgramsExtension {
     return std::move(*loaded);
   }
 
-  // It has what all runs of this command have read. The failing one ends early, and `shrink`,
-  // `when` and a fix get further.
+  std::set<std::string> withheld_files(const sim::ChosenWorld& chosen, const sim::Project& project,
+                                       const os::TreeIndex& read) const override {
+    const os::FrozenTree* const tree = os::current_frozen_tree();
+    if (tree == nullptr) return ProgramsExtension::withheld_files(chosen, project, read);
+    return bundle::withheld_files(bundle_of(chosen, project, *tree), selection_of(chosen));
+  }
+
   std::string save_bundle(const sim::ChosenWorld& chosen, const sim::ShrinkResult& shrunk,
                           const std::string& directory, const std::string& called) const override {
     const os::FrozenTree* const tree = os::current_frozen_tree();
     if (tree == nullptr || !values_of(chosen.of_extensions, "--no-bundle").empty()) return {};
     const std::string file = os::path_in(directory, "bundle.tar.zst");
-    Bundle bundle;
-    bundle.project = project_of(shrunk.scenario);
-    if (chosen.file) bundle.programs_file = tree->resolve(*chosen.file).value_or("");
-    if (const BundleTree* const own = open_tree())
-      bundle.programs_file = own->bundle().programs_file;
     sim::ShrinkResult moved = shrunk;
-    ProgramsExtension::prepare_repro(moved.scenario, bundle.project.directory);
+    const sim::Project project = project_of(shrunk.scenario);
+    ProgramsExtension::prepare_repro(moved.scenario, project.directory);
+    Bundle bundle = bundle_of(chosen, project, *tree);
     const Selection selection = selection_of(chosen);
     const sim::ReferringText repro = sim::with_references(
         sim::repro_toml(moved, chosen.world->name, called, "bundle.tar.zst"),
         bundle.project.directory,
         [&](const sim::Secret& each) { return is_included(each, selection, bundle.project); });
     bundle.repro = repro.text;
-    bundle.files = tree->index();
     const Selected selected = select_files(bundle, selection);
     sim::write_whole_file("--out", os::path_in(directory, "bundle.txt"), selected.list);
     if (const std::string limit = exceeded_limit(bundle.files); !limit.empty()) {

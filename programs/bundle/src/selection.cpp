@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "piccolo/os/image_paths.hpp"
 #include "private_files.hpp"
@@ -160,7 +161,8 @@ bool is_included(const sim::Secret& secret, const Selection& selection,
            (!secret.source.file.empty() && matches(pattern, secret.source.file, project));
   };
   return std::ranges::any_of(selection.included, is_match) ||
-         (secret.is_in_bundle && std::ranges::none_of(selection.excluded, is_match));
+         (secret.is_in_bundle && selection.keeps_inherited_secrets &&
+          std::ranges::none_of(selection.excluded, is_match));
 }
 
 Selected select_files(Bundle& bundle, const Selection& selection) {
@@ -169,6 +171,10 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
   const SecretCopies copies(bundle, selection);
   std::set<std::string> unused(selection.excluded.begin(), selection.excluded.end());
   const PrivateFiles own = private_files_in_project(bundle, selection.commands);
+  // An overlay can supply what the other bundle has left out. The path of such a file in the bundle
+  // need not exist on this machine, so Git and the file's mode cannot tell that it is private.
+  std::set<std::string> unshared = own.paths;
+  unshared.insert(selection.left_out_before.begin(), selection.left_out_before.end());
   Selected selected;
   selected.unread_repositories = own.unread_repositories;
   for (const auto& [path, content] : bundle.files.contents) {
@@ -190,7 +196,7 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
         std::ranges::none_of(sim::known_secrets(), is_in_file)) {
       if (selection.inherited.contains(path)) {
         if (holds_secrets(path)) selected.kept_secret.push_back(path);
-      } else if (privacy.is_private(path) || (own.paths.contains(path) && !holds_secrets(path) &&
+      } else if (privacy.is_private(path) || (unshared.contains(path) && !holds_secrets(path) &&
                                               copies.secret_in(path, content).empty())) {
         reason = "private";
         selected.left_private.push_back(path);
@@ -215,6 +221,14 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
   });
   selected.unused_patterns.assign(unused.begin(), unused.end());
   return selected;
+}
+
+std::set<std::string> withheld_files(Bundle bundle, Selection selection) {
+  selection.included.clear();
+  selection.inherited.clear();
+  selection.keeps_inherited_secrets = false;
+  select_files(bundle, selection);
+  return std::move(bundle.left_out);
 }
 
 }  // namespace piccolo::bundle

@@ -16,10 +16,12 @@ namespace piccolo::bundle {
 // also all files below what it matches.
 struct Selection {
   std::vector<std::string> excluded;
-  std::vector<std::string> included;     // although they are private or secret
-  std::vector<std::string> search_path;  // the absolute directories of the programs' `PATH`
-  std::set<std::string> inherited = {};  // the paths whose contents come from another bundle
-  std::string commands = {};             // of the programs, each on a line
+  std::vector<std::string> included;           // although they are private or secret
+  std::vector<std::string> search_path;        // the absolute directories of the programs' `PATH`
+  std::set<std::string> inherited = {};        // the paths whose contents come from another bundle
+  std::string commands = {};                   // of the programs, each on a line
+  std::set<std::string> left_out_before = {};  // the paths that the other bundle has left out
+  bool keeps_inherited_secrets = true;  // whether the secrets in the other bundle count as included
 };
 
 struct Selected {
@@ -38,5 +40,9 @@ bool is_included(const sim::Secret& secret, const Selection& selection,
 
 // Moves the paths of what must stay here from the bundle's contents to its `left_out`.
 Selected select_files(Bundle& bundle, const Selection& selection);
+
+// Returns the paths that `select_files` would leave out if nothing were included or inherited.
+// Including a file only applies to the bundle, so all other outputs still withhold it.
+std::set<std::string> withheld_files(Bundle bundle, Selection selection);
 
 }  // namespace piccolo::bundle

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <map>
+#include <set>
 #include <span>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "command/world_flags.hpp"
 #include "piccolo/core/checksum.hpp"
@@ -15,6 +18,7 @@
 #include "run/file_digest.hpp"
 #include "run/world_extension.hpp"
 #include "search/run_seeds.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -30,31 +34,49 @@ std::string path_in_repository(const std::string& file) {
 }
 
 // Shards can have their working directories in different places.
-void add_input_file(const std::filesystem::path& path, InputDigests& to) {
+std::string name_in_shard(const std::filesystem::path& path) {
   std::error_code ignored;
   const std::filesystem::path normal = path.lexically_normal();
   const std::filesystem::path inside =
       normal.lexically_relative(std::filesystem::current_path(ignored));
-  const std::string name = inside.empty() || *inside.begin() == ".." ? normal : inside;
-  const os::BaseTree& tree = *os::current_tree();
-  const std::optional<std::string> resolved = tree.resolve(path);
-  if (auto digest = resolved ? file_digest(tree.content(*resolved).file) : std::nullopt)
-    to["file " + name] = std::move(*digest);
+  return inside.empty() || *inside.begin() == ".." ? normal : inside;
 }
 
-// Those of images have the names that repro files give them, which are relative to the project.
-void add_program_files(const ChosenWorld& chosen, const CampaignResult& result, InputDigests& to) {
+// A withheld file has only its size, under a name of its own. So two shards still agree if the file
+// looks private to only one of them. The files of images have the names that repro files give them,
+// which are relative to the project.
+InputDigests digests_of_files(const ChosenWorld& chosen, const std::vector<std::string>& paths) {
+  const os::BaseTree& tree = *os::current_tree();
   os::TreeIndex of_images;
-  for (const std::string& path : result.program_files) {
+  os::TreeIndex of_machine;
+  std::map<std::string, std::string> real_paths;  // by their names in the log
+  for (const std::string& path : paths) {
     if (const std::optional<std::string> image = os::image_of_path(path)) {
       of_images.contents.try_emplace(path);
       of_images.contents.try_emplace(os::image_config(*image));
-    } else {
-      add_input_file(path, to);
+    } else if (const std::optional<std::string> resolved = tree.resolve(path)) {
+      of_machine.contents[*resolved] = tree.content(*resolved);
+      real_paths[name_in_shard(path)] = *resolved;
     }
   }
-  const Project project = extension_of(*chosen.world).project_of(chosen.scenario);
-  for (const auto& [name, digest] : digests_of(of_images, project)) to["file " + name] = digest;
+  os::TreeIndex read = of_machine;
+  read.contents.insert(of_images.contents.begin(), of_images.contents.end());
+  const WorldExtension& extension = extension_of(*chosen.world);
+  const Project project = extension.project_of(chosen.scenario);
+  const std::set<std::string> withheld = extension.withheld_files(chosen, project, read);
+  InputDigests inputs;
+  for (const auto& [name, path] : real_paths) {
+    const os::TreeContent& content = of_machine.contents.at(path);
+    if (content.error != 0) continue;
+    if (withheld.contains(path)) {
+      inputs["size of the file " + name] = std::to_string(content.size);
+    } else if (auto digest = file_digest(content.file)) {
+      inputs["file " + name] = std::move(*digest);
+    }
+  }
+  for (const auto& [name, digest] : digests_of(of_images, project, withheld))
+    inputs["file " + name] = digest;
+  return inputs;
 }
 
 }  // namespace
@@ -68,6 +90,9 @@ std::string subject_of(const ChosenWorld& chosen) {
 }
 
 InputDigests declared_inputs(const ChosenWorld& chosen) {
+  // Reading a file freezes it, so `observed_inputs` sees it as it is now.
+  for (const std::string& path : extension_of(*chosen.world).input_files(chosen.scenario))
+    static_cast<void>(os::current_tree()->read(path, 1));
   InputDigests inputs;
   if (auto digest = file_digest("/proc/self/exe")) inputs["build"] = std::move(*digest);
   Scenario scenario = chosen.scenario;
@@ -75,17 +100,18 @@ InputDigests declared_inputs(const ChosenWorld& chosen) {
   if (!extension_of(*chosen.world).prepare_repro(scenario, std::nullopt))
     scenario = chosen.scenario;
   for (ProgramSection* const program : scenario.programs.sections()) program->directory.clear();
-  const std::string text = to_toml(scenario, chosen.world->name);
+  // The rest of the text may be public, so its digest would reveal a short secret.
+  const std::string text = without_secrets(to_toml(scenario, chosen.world->name));
   inputs["scenario"] = fmt::format("xxh3:{:016x}", checksum(std::as_bytes(std::span(text)), 0));
-  for (const std::string& path : extension_of(*chosen.world).input_files(chosen.scenario))
-    add_input_file(path, inputs);
   return inputs;
 }
 
 InputDigests observed_inputs(const ChosenWorld& chosen, const CampaignOptions& options,
                              const CampaignResult& result) {
-  InputDigests inputs;
-  add_program_files(chosen, result, inputs);
+  // Which files look private depends on what the runs have read, so it is only known now.
+  std::vector<std::string> files = extension_of(*chosen.world).input_files(chosen.scenario);
+  files.insert(files.end(), result.program_files.begin(), result.program_files.end());
+  InputDigests inputs = digests_of_files(chosen, files);
   // A failure counts in any case, and its cause may be that runs are not deterministic.
   if (result.failed > 0 || result.totals.runs == 0 || result.end == CampaignEnd::interrupted)
     return inputs;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "command/seed_flags.hpp"
 #include "piccolo/config/printable.hpp"
@@ -61,6 +62,17 @@ void choose_nearby_run(const std::string& number, ChosenWorld& chosen) {
     throw UsageError("--nearby: it needs a repro file; omit it, or name one");
   chosen.scenario = NearbyRuns(*chosen.world, chosen.scenario).run(nearby_number(number));
   chosen.flags += " --nearby " + number;
+}
+
+std::vector<std::string> complete_repro(const ChosenWorld& chosen, ShrinkResult& shrunk, bool fork,
+                                        const std::optional<EvidencePlace>& place) {
+  const WorldExtension& extension = extension_of(*chosen.world);
+  const Project project = extension.project_of(shrunk.scenario);
+  LastRun last = record_last_run(*chosen.world, shrunk, fork, place);
+  shrunk.scenario.repro.value().digests =
+      digests_of(last.read, project, extension.withheld_files(chosen, project, last.read),
+                 chosen.scenario.repro.value_or(Repro()));
+  return std::move(last.remarks);
 }
 
 std::string warnings_about_inputs(const ChosenWorld& chosen) {

@@ -2,10 +2,13 @@
 
 // Arguments that are a seed, or a repro file or bundle written by `shrink`.
 
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "command/world_flags.hpp"
+#include "search/shrink/last_run.hpp"
 
 namespace piccolo::sim {
 
@@ -22,6 +25,11 @@ std::string file_word(const std::string& file);
 
 // For --nearby: replaces the scenario of a repro file. Throws UsageError.
 void choose_nearby_run(const std::string& number, ChosenWorld& chosen);
+
+// Calls `record_last_run`, and adds the digests of what that run has read to the `repro` of
+// `shrunk`. Returns the remarks of the run.
+std::vector<std::string> complete_repro(const ChosenWorld& chosen, ShrinkResult& shrunk, bool fork,
+                                        const std::optional<EvidencePlace>& place = {});
 
 // A line that begins with "warning:" for each file of the project that has changed since the repro
 // file was written.

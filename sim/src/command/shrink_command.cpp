@@ -22,7 +22,6 @@
 #include "results/failure_text.hpp"
 #include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
-#include "search/shrink/last_run.hpp"
 #include "search/shrink/regression_test.hpp"
 #include "secrets/references.hpp"
 
@@ -141,7 +140,7 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   if (out) {
     out->save(*result, options);
   } else {
-    record_last_run(*chosen.world, *result, options.fork);
+    complete_repro(chosen, *result, options.fork);
   }
   print_aside(extension_of(*chosen.world).missing_inputs().warnings);
   if (flags.output || !out) write_repro(called, flags, chosen, *result);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -78,7 +79,8 @@ std::set<std::pair<std::string, InputUse>> inputs_in(const os::TreeIndex& read,
                                                      const Project& project) {
   std::set<std::pair<std::string, InputUse>> inputs;
   std::set<std::string> parents;
-  // With the digest of a secret, one could try passwords.
+  // Repro files of all releases have only the status of a secret file, even as a part of the
+  // `xxh3:` digest of a whole directory, so a replay needs this rule too.
   for (const auto& [path, content] : read.contents)
     inputs.emplace(path, is_secret_file(path) ? InputUse::status : InputUse::content);
   for (const auto& [path, names] : read.listings) inputs.emplace(path, InputUse::listing);
@@ -147,38 +149,68 @@ std::string path_of_input(const std::string& name, const Project& project) {
   return (project.directory / path).lexically_normal();
 }
 
-Digests all_digests(const os::TreeIndex& read, const Project& project) {
-  Digests digests;
-  for (const auto& [path, use] : inputs_in(read, project))
-    digests[input_name(path, use, project)] =
-        digest_in(*os::current_tree(), path, use).value_or("");
-  std::erase_if(digests, [](const auto& each) { return each.second.empty(); });
-  return digests;
+// If a run has read very many files, all names that are more than `depth` directories deep share
+// one digest for each such directory. Returns the name of the digest that covers `name`.
+std::string folded_name(const std::string& name, std::size_t depth) {
+  std::size_t end = 0;
+  for (std::size_t level = 0; level < depth; ++level) {
+    end = name.find('/', end);
+    if (end == std::string::npos) return name;
+    ++end;
+  }
+  return name.substr(0, end).append(all_below);
 }
 
-// Replaces all that is more than `depth` directories deep by one digest for each such directory.
-Digests folded(const Digests& all, std::size_t depth) {
+// How a repro file covers its inputs. A replay takes this from the file instead of deciding again,
+// because other files may look private to another release, or on another machine.
+struct DigestLayout {
+  static constexpr std::size_t not_folded = SIZE_MAX;
+
+  std::size_t depth = not_folded;        // see `folded_name`
+  std::set<std::string> by_status = {};  // the names of the digests that cover no file's content
+
+  bool hides_content(const std::string& name) const {
+    return by_status.contains(folded_name(name, depth));
+  }
+};
+
+DigestLayout digest_layout_of(const Repro& repro) {
+  DigestLayout layout;
+  for (const auto& [name, digest] : repro.digests) {
+    if (name.ends_with(all_below) && layout.depth == DigestLayout::not_folded)
+      layout.depth = static_cast<std::size_t>(std::ranges::count(name, '/'));
+    if (digest.starts_with(status_prefix)) layout.by_status.insert(name);
+  }
+  return layout;
+}
+
+Digests digests_with_layout(const os::TreeIndex& read, const Project& project,
+                            const DigestLayout& layout) {
+  Digests single;
+  for (const auto& [path, use] : inputs_in(read, project)) {
+    const std::string name = input_name(path, use, project);
+    const bool is_hidden = use == InputUse::content && layout.hides_content(name);
+    single[name] =
+        digest_in(*os::current_tree(), path, is_hidden ? InputUse::status : use).value_or("");
+  }
   Digests digests;
-  for (const auto& [name, digest] : all) {
-    std::size_t end = 0;
-    for (std::size_t level = 0; level < depth && end != std::string::npos; ++level) {
-      end = name.find('/', end);
-      if (end != std::string::npos) ++end;
-    }
-    if (end == std::string::npos) {
-      digests[name] = digest;
-      continue;
-    }
-    std::string& sum = digests[name.substr(0, end).append(all_below)];
-    sum = text_digest("xxh3:", fmt::format("{}{}{}", sum, name, digest));
+  for (const auto& [name, digest] : single) {
+    if (digest.empty()) continue;
+    const std::string folded = folded_name(name, layout.depth);
+    const std::string_view prefix = layout.hides_content(name) ? status_prefix : "xxh3:";
+    std::string& sum = digests[folded];
+    sum = folded == name ? digest : text_digest(prefix, fmt::format("{}{}{}", sum, name, digest));
   }
   return digests;
 }
 
-bool fits_into_repro(const Digests& digests) {
+bool fits_into_repro(const std::vector<std::string>& names, std::size_t depth) {
   constexpr std::size_t bytes_max = std::size_t{400} << 10U;
+  constexpr std::size_t digest_bytes_max = status_prefix.size() + 16;
+  std::set<std::string> folded;
+  for (const std::string& name : names) folded.insert(folded_name(name, depth));
   std::size_t bytes = 0;
-  for (const auto& [name, digest] : digests) bytes += name.size() + digest.size();
+  for (const std::string& name : folded) bytes += name.size() + digest_bytes_max;
   return bytes <= bytes_max;
 }
 
@@ -207,11 +239,22 @@ std::string Project::name_of(const std::string& path) const {
   return contains(path) ? std::filesystem::path(path).lexically_relative(directory).native() : path;
 }
 
-Digests digests_of(const os::TreeIndex& read, const Project& project) {
-  const Digests all = all_digests(read, project);
-  Digests digests = all;
-  for (std::size_t depth = 12; !fits_into_repro(digests); --depth) digests = folded(all, depth);
-  return digests;
+Digests digests_of(const os::TreeIndex& read, const Project& project,
+                   const std::set<std::string>& withheld, const Repro& earlier) {
+  const auto inputs = inputs_in(read, project);
+  std::vector<std::string> names;
+  names.reserve(inputs.size());
+  for (const auto& [path, use] : inputs) names.push_back(input_name(path, use, project));
+  DigestLayout layout;
+  for (std::size_t depth = 12; !fits_into_repro(names, layout.depth); --depth) layout.depth = depth;
+  // One withheld file is enough for a whole directory, because its other files may be public.
+  const DigestLayout inherited = digest_layout_of(earlier);
+  for (const auto& [path, content] : read.contents) {
+    const std::string name = input_name(path, InputUse::content, project);
+    if (withheld.contains(path) || inherited.hides_content(name))
+      layout.by_status.insert(folded_name(name, layout.depth));
+  }
+  return digests_with_layout(read, project, layout);
 }
 
 std::string InputChange::text() const {
@@ -247,11 +290,9 @@ std::vector<InputChange> changed_inputs(const Repro& repro, const Project& proje
 std::vector<InputChange> new_inputs(const Repro& repro, const Project& project,
                                     const os::TreeIndex& read) {
   std::vector<InputChange> changes;
-  const auto fold = std::ranges::find_if(
-      repro.digests, [](const auto& each) { return each.first.ends_with(all_below); });
-  if (fold != repro.digests.end()) {
-    const auto depth = static_cast<std::size_t>(std::ranges::count(fold->first, '/'));
-    for (const auto& [name, digest] : folded(all_digests(read, project), depth)) {
+  if (const DigestLayout layout = digest_layout_of(repro);
+      layout.depth != DigestLayout::not_folded) {
+    for (const auto& [name, digest] : digests_with_layout(read, project, layout)) {
       const auto then = repro.digests.find(name);
       if (then == repro.digests.end()) changes.push_back({name, InputChange::Kind::added});
       if (then != repro.digests.end() && name.ends_with(all_below) && then->second != digest)

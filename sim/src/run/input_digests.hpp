@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,8 +25,12 @@ struct Project {
   std::string name_of(const std::string& path) const;
 };
 
-// For `Repro::digests`. `read` has the answers of the current tree.
-std::map<std::string, std::string> digests_of(const os::TreeIndex& read, const Project& project);
+// For `Repro::digests`. `read` has the answers of the current tree. The digest of a file covers
+// only its status, and not its content, if its path is in `withheld`, or if that was so in
+// `earlier`, which is the repro file that the new one is made from.
+std::map<std::string, std::string> digests_of(const os::TreeIndex& read, const Project& project,
+                                              const std::set<std::string>& withheld,
+                                              const Repro& earlier = {});
 
 struct InputChange {
   enum class Kind : std::uint8_t { changed, removed, added };

@@ -1,6 +1,7 @@
 #include "run/world_extension.hpp"
 
 #include "piccolo/core/assert.hpp"
+#include "piccolo/os/base_tree.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -11,6 +12,16 @@ const WorldExtension& default_extension() {
 }
 
 }  // namespace
+
+std::set<std::string> WorldInputs::withheld_files(const ChosenWorld&, const Project&,
+                                                  const os::TreeIndex& read) const {
+  constexpr std::string_view elf_magic = "\177ELF";
+  std::set<std::string> paths;
+  for (const auto& [path, content] : read.contents) {
+    if (os::current_tree()->read(path, elf_magic.size()) != elf_magic) paths.insert(path);
+  }
+  return paths;
+}
 
 const WorldExtension& extension_of(const WorldDescription& world) {
   if (world.extension != nullptr) return *world.extension;

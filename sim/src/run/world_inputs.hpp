@@ -3,6 +3,7 @@
 // The files that the runs of a kind of world read. By default, a scenario names none.
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,12 @@ class WorldInputs {
                                   const std::string& /*called*/) const {
     return {};
   }
+  // Returns the paths of the files whose content must stay on this machine. No output may have a
+  // digest of that content, because a short password can be recovered from its digest. The result
+  // has all such files of `read`, and may have others. The default cannot tell which files are
+  // private, so it returns all files except compiled programs.
+  virtual std::set<std::string> withheld_files(const ChosenWorld&, const Project&,
+                                               const os::TreeIndex& read) const;
   virtual MissingInputs missing_inputs() const { return {}; }
 };
 

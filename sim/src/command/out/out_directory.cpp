@@ -140,7 +140,7 @@ std::string OutDirectory::save(ShrinkResult& shrunk, const ShrinkOptions& option
   };
   write_repro();  // in case the rest cannot be written
   const std::vector<std::string> lacking =
-      record_last_run(*chosen_.world, shrunk, options.fork, EvidencePlace{directory, replay});
+      complete_repro(chosen_, shrunk, options.fork, EvidencePlace{directory, replay});
   write_repro();
   if (std::error_code ignored; !std::filesystem::exists(repro, ignored))
     replay = replay_command(head_of(called_, chosen_, {}, false), seed);

@@ -27,7 +27,7 @@ class OutDirectory {
   // Both return the command that replays what they saved.
   std::string shrink_and_save(const FailureGroup& group, std::span<const FailureGroup> groups,
                               const ShrinkOptions& options) const;
-  // Calls `record_last_run`.
+  // Calls `complete_repro`.
   std::string save(ShrinkResult& shrunk, const ShrinkOptions& options) const;
 
  private:

@@ -8,9 +8,7 @@
 #include "piccolo/sim/usage.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/failure.hpp"
-#include "run/input_digests.hpp"
 #include "run/printed_checks.hpp"
-#include "run/world_extension.hpp"
 #include "workers/runner.hpp"
 
 namespace piccolo::sim {
@@ -73,11 +71,10 @@ std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
   return result;
 }
 
-std::vector<std::string> record_last_run(const WorldDescription& world, ShrinkResult& shrunk,
-                                         bool fork, const std::optional<EvidencePlace>& place) {
+LastRun record_last_run(const WorldDescription& world, ShrinkResult& shrunk, bool fork,
+                        const std::optional<EvidencePlace>& place) {
   Repro& repro = shrunk.scenario.repro.value();
   repro.version = PICCOLO_VERSION;
-  const Project project = extension_of(world).project_of(shrunk.scenario);
   const os::TreeScope scope;
   // A new tree records what this run reads. The inputs of a hang are among those of the command.
   if (!hangs(shrunk)) {
@@ -87,7 +84,7 @@ std::vector<std::string> record_last_run(const WorldDescription& world, ShrinkRe
   // If the run ends its worker, the evidence needs another one, which stops just before that.
   const bool ends_worker =
       hangs(shrunk) || is_from(shrunk.violation, Failure::Origin::worker_crash);
-  std::vector<std::string> remarks;
+  LastRun last;
   if (!hangs(shrunk)) {
     Observations wants = Observations::path_of(shrunk.violation);
     wants.explanation = true;
@@ -95,12 +92,12 @@ std::vector<std::string> record_last_run(const WorldDescription& world, ShrinkRe
         run_for_evidence(world, shrunk, fork, ends_worker ? std::nullopt : place, std::move(wants));
     if (reply.result.trace_hash != 0) repro.trace_hash = reply.result.trace_hash;
     repro.check = check_behind(repro.invariant, reply.result.totals);
-    remarks = std::move(reply.remarks);
+    last.remarks = std::move(reply.remarks);
     take_explanation(std::move(reply.result), shrunk);
   }
-  if (const os::FrozenTree* const tree = os::current_frozen_tree())
-    repro.digests = digests_of(tree->index(), project);
-  return ends_worker && place ? run_for_evidence(world, shrunk, fork, place, {}).remarks : remarks;
+  if (const os::FrozenTree* const tree = os::current_frozen_tree()) last.read = tree->index();
+  if (ends_worker && place) last.remarks = run_for_evidence(world, shrunk, fork, place, {}).remarks;
+  return last;
 }
 
 }  // namespace piccolo::sim

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "piccolo/os/tree_index.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 
 namespace piccolo::sim {
@@ -21,11 +22,16 @@ struct EvidencePlace {
   std::string replay;     // the command, for the page
 };
 
+struct LastRun {
+  os::TreeIndex read = {};  // what the run has read of the current tree
+  // A line for each part of the evidence that is missing or incomplete.
+  std::vector<std::string> remarks = {};
+};
+
 // Runs the shrunk scenario as a replay will. Sets its violation, with the path of its value, and
-// adds to its `repro` the trace hash, the version, the failed check and the digests of all inputs.
-// Returns a line for each part of the evidence that is missing or incomplete. `fork` is as in
+// adds to its `repro` the trace hash, the version and the failed check. `fork` is as in
 // `CampaignOptions`. Throws UsageError if it cannot write.
-std::vector<std::string> record_last_run(const WorldDescription& world, ShrinkResult& shrunk,
-                                         bool fork, const std::optional<EvidencePlace>& place = {});
+LastRun record_last_run(const WorldDescription& world, ShrinkResult& shrunk, bool fork,
+                        const std::optional<EvidencePlace>& place);
 
 }  // namespace piccolo::sim
