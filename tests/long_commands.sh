@@ -45,10 +45,11 @@ test_twins() {
 test_benchmarks() { build_preset benchmarks; }
 
 test_replication() {
+    need git iproute2
     build_tests replication
     python3 -B tests/replication/real_test.py build/release/bin 5
     tests/upgrade/build_tally "$previous_release" "build/release/tally-$previous_release"
-    python3 -B tests/replication/long_test.py build/release/bin "build/release/tally-$previous_release/tally_node"
+    tests/upgrade/own_network python3 -B tests/replication/long_test.py build/release/bin "build/release/tally-$previous_release/tally_node"
     build release --target leases leases_follow leases_subscriber leases_world member_faults
     python3 -B tests/replication/leases_test.py build/release/bin build/release/bin/libmember_faults.so
     build/release/bin/bank_world sim --seeds 1..20000 --shard none
@@ -141,8 +142,11 @@ test_differential() {
 
 # test_upgrade [OPTION...]: the gate opens the stored data of all earlier releases.
 test_upgrade() {
-    need git redis-tools
+    need git iproute2 python3-redis redis-tools
     build_product
+    local old
+    old=$(tests/upgrade/build_release "$previous_release")
+    tests/upgrade/own_network /usr/bin/python3 -B tests/upgrade/store_test.py "$old/bin/piccolo" build/release/bin/piccolo
     tests/upgrade/run "$previous_release" build/release/bin/{piccolo,piccolo-run} "$@"
 }
 
