@@ -82,22 +82,30 @@ class Backup(StoreTest):
         node.kill()
         node.wait()
         words = ["backup", "-o", str(self.backup), "--directory", str(self.folder / "data")]
-        self.refuse(words, "shares no member with this store", "--force")
+        self.refuse(words, "a stopped member cannot show", "--force")
         self.assertEqual(self.backup.read_bytes(), good)
         self.assertEqual(sorted(os.listdir(self.folder)), ["backup", "data"])
         self.succeed(*words, "--force")
+        self.backup.write_bytes(b"")
         self.succeed(*words)
         _, _, client_port = self.start_node()
         self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")
 
-    def test_an_old_directory_does_not_replace_a_newer_backup(self):
+    def test_a_store_that_was_rolled_back_does_not_replace_a_newer_backup(self):
         node, _, _ = self.start_node()
         node.kill()
         node.wait()
         shutil.copytree(self.folder / "data", self.folder / "old")
-        _, _, client_port = self.start_node()
+        node, _, client_port = self.start_node()
+        for number in range(10):
+            redis(client_port, "SET", "number", str(number))
         self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")
-        self.refuse(["backup", "-o", str(self.backup), "--directory", str(self.folder / "old")], "newer data", "--force")
+        node.kill()
+        node.wait()
+        shutil.rmtree(self.folder / "data")
+        (self.folder / "old").rename(self.folder / "data")
+        _, _, client_port = self.start_node()
+        self.refuse(["backup", "-o", str(self.backup), f"127.0.0.1:{client_port}"], "newer data", "--force")
 
     def test_force_replaces_no_input_under_any_name(self):
         config, key = self.folder / "node.toml", self.folder / "key.part"

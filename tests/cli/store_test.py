@@ -186,12 +186,12 @@ class Node(StoreTest):
         vote = self.folder / "data/vote"
         kept = vote.rename(self.folder / "vote")
         vote.symlink_to("vote")  # even root cannot read this
-        self.assertIn("has 2 keys", piccolo("backup", "--directory", data, "-o", saved).out)
+        self.assertIn("has 2 keys", piccolo("backup", "--directory", data, "-o", saved, "--force").out)
         kept.replace(vote)
         self.assertIn("must not change; choose another location with --directory", piccolo("restore", data, "--directory", data).err)
         self.assertIn("must not change", piccolo("restore", data, "--directory", data + "/new").err)
         (self.folder / "empty").mkdir()
-        self.assertIn("in a member's configuration", piccolo("backup", "--directory", str(self.folder / "empty"), "-o", saved).err)
+        self.assertIn("in a member's configuration", piccolo("backup", "--directory", str(self.folder / "empty"), "-o", new).err)
         log = min((self.folder / "data/log").iterdir())
         log.write_bytes(log.read_bytes().replace(b"precious", b"qrecious"))
         self.refuse_node("data", port, client_port, "damaged_data", "piccolo restore")

@@ -402,10 +402,9 @@ class Recovery(Group):
             vote.flush()
             outvoted = "has differed from that of the majority"
             self.assertIn(outvoted, self.expect(2, "restore", "a", "--directory", "e", "--address", self.address["c"]))
-            self.assertIn("the members have different data", self.expect(2, "backup", "-o", "copy", "--directory", "a"))
             self.assertIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a", "--force"))
             vote.truncate(112)  # as after a crash in the first start
-        self.assertNotIn(outvoted, self.expect(0, "backup", "-o", "copy", "--directory", "a"))
+        self.assertNotIn(outvoted, self.expect(0, "backup", "-o", "new", "--directory", "a"))
 
     def test_data_that_a_member_has_moved_aside(self):
         self.members = list("ab")
@@ -450,10 +449,10 @@ class Recovery(Group):
         for name, error in errors.items():
             self.assertIn(error, self.ask("backup", name, to=["b"], code=2))
         self.stop("b")
+        errors["a.backup"] = "a stopped member cannot show"
         for name, error in errors.items():
             self.assertIn(error, self.expect(2, "backup", name, "--directory", "b"))
             self.assertEqual((self.directory / name).read_bytes(), before[name])
-        self.expect(0, "backup", "b.backup", "--directory", "b")
         self.ask("backup", "notes", "--force")
         self.ask("backup", "notes")
 
@@ -469,7 +468,12 @@ class Recovery(Group):
         self.assertIn("the members have different data, so the new one", self.ask("backup", "copy", code=2))
         self.assertEqual((self.directory / "copy").read_bytes(), good)
         self.ask("backup", "new")
-        self.ask("backup", "copy", "--force")
+        self.ask("backup", "new", "--force")
+        self.stop("b")  # neither member is outvoted, so its directory does not show the dispute
+        self.assertIn("a stopped member cannot show", self.expect(2, "backup", "copy", "--directory", "b"))
+        self.assertEqual((self.directory / "copy").read_bytes(), good)
+        self.expect(0, "backup", "copy", "--directory", "b", "--force")
+        self.assertNotEqual((self.directory / "copy").read_bytes(), good)
 
     def test_force_replaces_no_tls_file_of_the_command(self):
         self.tls = True

@@ -69,9 +69,9 @@ class StandingTest(unittest.TestCase):
     def test_disputed_data_replaces_no_backup(self):
         backup = self.store.root / "backup"
         before = backup.read_bytes()
-        with self.assertRaisesRegex(AssertionError, "exit code 2.* the members have different data"):
-            self.store.run("backup", "-o", "backup", "--directory", "n1")
         self.forget_verdict_on_n1()
+        with self.assertRaisesRegex(AssertionError, "exit code 2.* a stopped member cannot show.* --force"):
+            self.store.run("backup", "-o", "backup", "--directory", "n1")
         self.start_all()
         self.store.wait_until("all members know of the dispute", lambda: all(info(n).get("data") == "differs" for n in MEMBERS))
         with self.assertRaisesRegex(AssertionError, "exit code 2.* the members have different data"):

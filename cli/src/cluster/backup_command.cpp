@@ -170,7 +170,6 @@ Task<void> fetch(Env& env, StoreAccess* access, NewFile* file, std::string* prob
 // Returns the problem, or an empty text.
 std::string save_survivor(const std::string& directory, const std::string& path, NewFile& file) {
   const auto survivor = back_up_survivor(directory, path + ".copy-");
-  file.set_disputed(survivor->is_outvoted());
   std::ifstream from(survivor->file(), std::ios::binary);
   for (std::string part(std::size_t{1} << 20U, ' '); !part.empty();) {
     from.read(part.data(), std::ssize(part));
@@ -238,7 +237,9 @@ int run_backup_command(const BackupOptions& given) {
   if (options.directory)
     consensus::require_outside(options.file, *options.directory, "--output", consensus::Terms());
   consensus::require_outside_of_members(options.file, "--output");
-  NewFile file(options.file, {.is_forced = options.force, .inputs = settings_files_of(options)});
+  NewFile file(options.file, {.is_forced = options.force,
+                              .is_offline = options.directory.has_value(),
+                              .inputs = settings_files_of(options)});
   const std::string problem = options.directory
                                   ? save_survivor(*options.directory, options.file, file)
                                   : save_running_store(options.store, file);
@@ -261,7 +262,8 @@ void add_backup_command(args::Command& app, int& exit_code) {
       ->type_name("FILE")
       ->default_str("the first argument");
   command->add_flag("--force", options->force,
-                    "Also replace any other file, or a backup with disputed data");
+                    "Replace the file even if it is not an earlier backup of this store, or if the "
+                    "data is disputed or comes from --directory");
   add_store_options(*command, options->store, true);
   command
       ->add_option("--directory", options->directory,

@@ -70,7 +70,8 @@ void BackupGuard::require_replaceable(bool is_disputed) const {
   if (is_disputed) {
     refuse("is a backup, and the members have different data, so the new one may be wrong");
   }
-  // A stopped member can be far behind. Positions are compared as Raft compares logs.
+  // The members may have been started from old copies of their directories. Positions are compared
+  // as Raft compares logs.
   const raft::Position before = old->last_included;
   const raft::Position after = new_.last_included;
   if (std::tie(after.term, after.index) < std::tie(before.term, before.index)) {
@@ -97,6 +98,11 @@ std::optional<raft::Snapshot> BackupGuard::read_old_backup() const {
   std::optional<raft::Snapshot> old =
       store::snapshot_at_beginning(std::as_bytes(std::span(beginning)));
   if (!old) refuse("exists and is not a backup");
+  if (options_.is_offline) {
+    refuse(
+        "is a backup, and a stopped member cannot show that the other members have the same data, "
+        "so the new one may be wrong");
+  }
   return old;
 }
 

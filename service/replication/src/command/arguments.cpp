@@ -78,7 +78,7 @@ constexpr std::array option_rows{
     OptionRow{"output", "FILE", for_backup, true, "", "The backup file; -o is the same"},
     OptionRow{"force", "", for_backup, false, "",
               "Replace the file even if it is not an earlier backup of this group, or if the data "
-              "is disputed"},
+              "is disputed or comes from --directory"},
     OptionRow{"to", "HOST:PORT,...", for_clients, true, "",
               "The members' hosts with their client ports"},
     OptionRow{

@@ -153,7 +153,7 @@ int backup_directory_command(const Arguments& arguments, const MachineType& type
   const std::string& directory = arguments.text("directory");
   consensus::require_outside(path, directory, "--output", terms_for(type.name));
   consensus::require_outside_of_members(path, "--output");
-  consensus::BackupGuard guard = guard_of_output(arguments, type);
+  const consensus::BackupGuard guard = guard_of_output(arguments, type);
   os::FileReplacement file(path, {.mode = 0600});
   const std::string scratch =
       file.is_direct() ? (fs::temp_directory_path() / "copy-").string() : path + ".copy-";
@@ -164,14 +164,12 @@ int backup_directory_command(const Arguments& arguments, const MachineType& type
   for (std::string part(std::size_t{1} << 20U, ' '); from;) {
     from.read(part.data(), std::ssize(part));
     const auto size = static_cast<std::size_t>(from.gcount());
-    const std::string_view read = std::string_view(part).substr(0, size);
-    if (bytes == 0) guard.begin(read);
-    file.write(read);
+    file.write(std::string_view(part).substr(0, size));
     bytes += size;
   }
   if (!from.eof())
     throw std::runtime_error(fmt::format("cannot read {}", survivor.file().string()));
-  if (!file.is_direct()) guard.require_replaceable(survivor.is_outvoted());
+  if (!file.is_direct()) guard.require_replaceable(/*is_disputed=*/true);
   file.commit();
   fmt::print(file.is_direct() ? stderr : stdout, "{}wrote {} bytes to {}\n", survivor.report(),
              bytes, path);

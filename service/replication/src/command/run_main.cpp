@@ -24,6 +24,7 @@ std::function<tls::Identity()> identity_reader(const Arguments& arguments) {
 
 consensus::BackupGuard guard_of_output(const Arguments& arguments, const MachineType& type) {
   consensus::BackupGuard::Options options{.is_forced = arguments.has("force"),
+                                          .is_offline = arguments.has("directory"),
                                           .terms = terms_for(type.name)};
   for (const std::string_view option : {"cacert", "cert", "key"}) {
     if (arguments.has(option)) options.inputs.push_back(arguments.text(option));

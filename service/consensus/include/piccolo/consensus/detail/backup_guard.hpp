@@ -3,7 +3,8 @@
 // Decides whether the command `backup`, of the store or of the library, may replace its output
 // file. Without --force, a new backup only replaces one that it can stand in for: an earlier backup
 // of the same group. Each backup begins with the ids of the group's members, and these ids are
-// random, so two backups are of the same group if they share one.
+// random, so two backups are of the same group if they share one. A backup of a stopped member
+// replaces no other backup, because a directory does not record that its data is disputed.
 
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@ class BackupGuard {
  public:
   struct Options {
     bool is_forced = false;
+    bool is_offline = false;  // true if the data comes from the directory of a stopped member
     // The command's own TLS, password and configuration files, which are never replaced.
     std::vector<std::string> inputs = {};
     Terms terms = {};

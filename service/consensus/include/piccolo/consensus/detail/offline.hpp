@@ -35,8 +35,6 @@ class SurvivorBackup {
   const std::filesystem::path& file() const noexcept { return file_; }
   // Lines that say what the backup has, and what may be lost.
   const std::string& report() const noexcept { return report_; }
-  // True if the majority has had other data than this member.
-  bool is_outvoted() const noexcept { return is_outvoted_; }
   // For `restore`, which must not found a group on data that is known to be wrong. Throws
   // `BadPath`.
   void require_not_outvoted() const;
