@@ -1,5 +1,10 @@
 // A watch waits at the leader until the state can answer it.
 
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
 #include "alarms.hpp"
 #include "lab.hpp"
 
@@ -165,6 +170,51 @@ TEST_CASE("watches beyond watches_max try again, while commands and queries stil
   CHECK(lab.status(0).watches == 2);
   CHECK(words(caller.propose(Add{"c", 3})) == "3");
   CHECK(words(caller.wait(patient)) == "3");
+}
+
+// An empty item takes one byte in a message, and 2 KiB in memory.
+struct WideWatch {
+  static constexpr std::string_view name = "WideWatch";
+  static constexpr replication::Watch watch{};
+  using Reply = std::size_t;
+  std::size_t keys = 0;
+  std::vector<std::optional<std::array<std::array<std::string, 8>, 8>>> items;
+  auto fields() { return std::tie(keys, items); }
+};
+
+// NOLINTBEGIN(bugprone-derived-method-shadowing-base-method): it replaces the queries
+struct WidelyWatched : Tally {
+  using Queries = std::tuple<WideWatch>;
+  bool can_answer(const WideWatch& wanted) const { return counts.size() >= wanted.keys; }
+  std::size_t query(const WideWatch& /*wanted*/) const { return counts.size(); }
+};
+// NOLINTEND(bugprone-derived-method-shadowing-base-method)
+
+TEST_CASE("the decoded queries of waiting watches have a limit, and equal ones count once") {
+  Lab lab(1);
+  lab.start<WidelyWatched>(0);
+  Caller<WidelyWatched> caller(lab);
+  // Each of these takes 90 MiB when it is decoded, so two different ones fit.
+  const auto begin_wide = [&](std::size_t keys, Duration timeout) -> auto& {
+    WideWatch wide{keys, {}};
+    wide.items.resize(46'000);
+    return caller.begin(caller.client().read(wide, timeout));
+  };
+  const auto& first = begin_wide(1, 1min);
+  begin_wide(5, 1min);
+  lab.pass(500ms);
+  REQUIRE(lab.status(0).watches == 2);
+  CHECK(words(caller.wait(begin_wide(6, 200ms))) == words(Error::overloaded));
+  begin_wide(5, 1min);
+  caller.begin(caller.client().read(WideWatch{7, {}}, 1min));
+  lab.pass(500ms);
+  CHECK(lab.status(0).watches == 4);
+
+  REQUIRE(caller.propose(Add{"a", 1}));
+  CHECK(words(caller.wait(first)) == "1");
+  begin_wide(6, 1min);  // the first one has made room
+  lab.pass(500ms);
+  CHECK(lab.status(0).watches == 4);
 }
 
 TEST_CASE("thousands of watches do not lock out the commands of the same client") {

@@ -7,6 +7,8 @@
 
 #include "member/replica.hpp"
 #include "piccolo/core/with_timeout.hpp"
+#include "piccolo/rpc/detail/decode_budget.hpp"
+#include "piccolo/rpc/options.hpp"
 #include "state/user_code.hpp"
 
 namespace piccolo::replication::detail {
@@ -14,6 +16,9 @@ namespace {
 
 // Requests take memory of the RPC server until they are answered, and commands need some of it too.
 constexpr std::size_t watch_bytes_max = std::size_t{32} << 20U;
+// A waiting watch also keeps its decoded query, in which one encoded byte can become a whole
+// struct. A single request may decode to the same amount, so any valid watch fits by itself.
+constexpr std::size_t decoded_watch_bytes_max = rpc::Options().memory_bytes_max;
 // Polls bypass the server's limit on the memory of replies, and thousands can end at once. So the
 // client must ask for a larger reply with a `Read`.
 constexpr std::size_t polled_reply_bytes_max = 2048;
@@ -35,17 +40,25 @@ Task<Result<Answer>> Replica::poll(const Poll& request) {
   if (request.since > versions_.data)
     co_return Answer(Answer::Kind::try_again, Error::not_upgraded);
 
-  std::function<bool()> condition = machine()->condition_of(query, request.body);
+  std::function<bool()> condition;
+  std::size_t decoded_bytes = 0;
+  {
+    // The budget only measures, because `refusal_of` has decoded the query within the same limit.
+    rpc::detail::DecodeBudget budget(rpc::Options(), request.body.size());
+    condition = machine()->condition_of(query, request.body);
+    if (!watches_.contains(query, request.body)) decoded_bytes = budget.used();
+  }
   if (condition()) co_return unless_large(answer_query(query, request.body));
   if (watches_.size() >= options_.watches_max ||
-      watches_.bytes() + request.body.size() > watch_bytes_max) {
+      watches_.bytes() + request.body.size() > watch_bytes_max ||
+      watches_.decoded_bytes() + decoded_bytes > decoded_watch_bytes_max) {
     env_.log.log(too_many_watches_.count(env_.clock.now()),
-                 "{} watches with {} bytes are waiting, so further ones must try again; see "
-                 "`watches_max` (--watches-max)",
-                 watches_.size(), watches_.bytes());
+                 "{} watches with {} encoded and {} decoded bytes are waiting, so further ones "
+                 "must try again; see `watches_max` (--watches-max)",
+                 watches_.size(), watches_.bytes(), watches_.decoded_bytes());
     co_return Answer(Answer::Kind::try_again, Error::overloaded);
   }
-  const Watches::Ticket ticket(watches_, query, request.body, std::move(condition));
+  const Watches::Ticket ticket(watches_, query, request.body, std::move(condition), decoded_bytes);
   if (!std::exchange(is_serving_watches_, true)) driver_.spawn(serve_watches());
   const Result<void> waited =
       co_await with_timeout(env_.clock, end - env_.clock.now(), ticket.shared().answered.wait());
