@@ -47,7 +47,7 @@ class Class:
     bases: list[int] = field(default_factory=list)  # where each one begins
     words: set[str] = field(default_factory=set)  # of its declarations, outside of all brackets
     members: list[Member] = field(default_factory=list)
-    statics: set[str] = field(default_factory=set)  # the words in the declarations of its static data members
+    statics: set[str] = field(default_factory=set)  # the words that declare its static data members, without their values
     references: set[str] = field(default_factory=set)  # the data members that are references or contain some
     functions: dict[str, list[Function]] = field(default_factory=dict)
 
@@ -172,9 +172,9 @@ def _add_declaration(owner: Class, source: Source, declaration: list[int], guard
                 function = function_at(source, declaration[0], each, declaration[-1], guards[source.tokens[each].line])
                 owner.functions.setdefault(source.at(each), []).append(function)
         return
-    if "static" in words:
-        owner.statics.update(words)
     type_end = next((each for each in declaration if source.at(each) in ("=", "{")), declaration[-1])
+    if "static" in words:
+        owner.statics.update(source.at(each) for each in declaration if each <= type_end)
     if _NO_DATA.isdisjoint(words) and any(source.at(each) in ("&", "reference_wrapper")
                                           for each in range(declaration[0], type_end)):
         owner.references.add(source.at(type_end - 1))

@@ -243,6 +243,7 @@ struct Machine { using Commands = std::tuple<>; int a; auto fields() { return st
 struct Model : Machine { std::vector<int> history; };
 struct Request { using Reply = bool; int a; auto fields() { return std::tie(a); } };
 struct Queued : Request { int retries, since; };
+struct Limited : Acc { static constexpr auto limit = Bank::version + 1, low{since}; int tries; };
 struct NoRequest { using Reply = Live; };
 struct Custom : Acc { int more; };
 struct OwnCodec { using Reply = Custom; static auto fields() { return std::tie(); } };
