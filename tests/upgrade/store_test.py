@@ -61,8 +61,10 @@ class Load(threading.Thread):
                 self.outcomes[key] = ACKNOWLEDGED
                 self.acknowledged += 1
             except redis.ResponseError as error:
-                assert str(error).startswith(("TRYAGAIN", "UNKNOWN")), error
-                self.outcomes[key] = REFUSED if str(error).startswith("TRYAGAIN") else UNKNOWN
+                # Newer versions of redis-py turn the word into a class.
+                is_refused = isinstance(error, redis.exceptions.TryAgainError) or str(error).startswith("TRYAGAIN")
+                assert is_refused or str(error).startswith("UNKNOWN"), error
+                self.outcomes[key] = REFUSED if is_refused else UNKNOWN
 
     def stop(self):
         self.must_stop = True
