@@ -69,7 +69,7 @@ std::optional<Answer> Replica::refusal_of(std::string_view name, bool is_query,
   if (since > type_->version) return Answer(Kind::refused, Error::not_upgraded);
   const std::optional<std::size_t> request = type_->find(name, is_query);
   if (!request) return Answer(Kind::refused, Error::unknown_request);
-  const rpc::detail::DecodeBudget budget(rpc::Options(), body.size());
+  rpc::detail::DecodeBudget budget(rpc::Options(), body.size());
   const Fit fit = type_->requests[*request].fit(body);
   if (!is_understood(fit))
     return Answer(Kind::refused, fit == Fit::invalid ? Error::bad_request : Error::unknown_request);
