@@ -57,6 +57,19 @@ class TlsTest(StoreTest):
 
 
 class Hangups(TlsTest):
+    def hang_up_until(self, node, condition, what):
+        """A burst of signals hits the short steps of a start or a stop. An endless one would starve a slow build."""
+        def hang_up():
+            node.send_signal(signal.SIGHUP)
+            return condition()
+
+        if not any(hang_up() for _ in range(5000)):
+            self.wait_until(hang_up, what)
+
+    def has_answered(self, node):
+        self.assertIsNone(node.poll())
+        return "To apply a new configuration" in (self.folder / "n0.log").read_text(encoding="utf-8")
+
     def test_SIGHUP_never_stops_a_member(self):
         self.certs("127.0.0.1")
         config = self.folder / "pipe.toml"
@@ -70,13 +83,10 @@ class Hangups(TlsTest):
                 with open(config, "w", encoding="utf-8") as pipe:  # the node is reading its configuration now
                     node.send_signal(signal.SIGHUP)
                     pipe.write(f'[discovery]\nbind_port = {port}\n[store]\ndirectory = "{port}"\nclient_port = {port + 1}\n{tls}')
-                while "To apply a new configuration" not in (self.folder / "n0.log").read_text(encoding="utf-8"):
-                    self.assertIsNone(node.poll())
-                    node.send_signal(signal.SIGHUP)
+                self.hang_up_until(node, lambda: self.has_answered(node), "the member answers SIGHUP")
                 self.wait_until(lambda: redis(port + 1, *client, "SET", "color", "green") == "OK", "the store works")
                 node.terminate()
-                while node.poll() is None:
-                    node.send_signal(signal.SIGHUP)
+                self.hang_up_until(node, lambda: node.poll() is not None, "the member has stopped")
                 self.assertEqual(node.returncode, 0)
 
 
