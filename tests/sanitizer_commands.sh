@@ -1,53 +1,35 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # the lists of packages are those of dev
-# `./dev sanitize`, whose part `address` is in the gate, and the long tests with sanitizers. `dev` reads this file.
+# `./dev sanitize`, and the long tests with sanitizers. `dev` reads this file.
 
-# The gate runs only the sample below of these components. It runs the tests of all others, and so of each new one.
+# ASan runs only the samples below of these components. It runs the tests of all others, and so of each new one.
 sampled_components=(net_sim web sim frameworks reports posix programs images store_world store_real cli examples stored docs tools)
 # These test the compiler's errors, or the checks and tools of a world. Their production code also runs in the other tests.
 tests_of_checks='.*:misuse|unit:task: .*|replication:(feature_)?mistakes_test|raft:explore_test|node: sim_config'
 # Real members, with their commands.
 real_store_tests='cli_(store|member|loading_member|operation|backup|tls|demo)|store_clients|store_hash_locks'
-# `piccolo run` never runs in production, and is a third of the build. So the long test `sanitize-run` has its sample and its fuzzers.
+# `piccolo run` never runs in production, so a few of its scripts are enough.
 run_sample='cli_replay|run:(phases|repro|compose_setup)'
-run_fuzzers=(lines compose image)
 
-# fuzzers_except NAME...
-fuzzers_except() {
-    local source name
-    for source in tests/*/*_fuzzer.cpp; do
-        name=$(basename "$source" _fuzzer.cpp)
-        [[ " $* " == *" $name "* ]] || echo "$name"
-    done
-}
+fuzzer_names() { basename -s _fuzzer.cpp tests/*/*_fuzzer.cpp; }
 
 # `net_real`, `offload` and `Inbox` have all threads of a node.
 threaded_targets=(test_real conformance_tests storage_tests parts_tests)
 threaded_tests='real:.*|conformance:real|storage:real_storage_test|service:(parts|callables|inbox|offload)_test'
 
-# replay_fuzzers NAME...: tries their corpora, and a few variations that are always the same.
-replay_fuzzers() { tests/fuzz.sh build/asan "$*" -runs=500 -seed=1; }
-
-build_for_address_sanitizer() {
-    local whole fuzzers
-    mapfile -t whole < <(components_except "${sampled_components[@]}")
-    mapfile -t fuzzers < <(fuzzers_except "${run_fuzzers[@]}")
-    need_all_for_tests
-    build asan --target "${whole[@]/#/tests_of_}" piccolo "${fuzzers[@]/%/_fuzzer}"
-}
-
 sanitize_address() {
     local whole fuzzers status=0
     mapfile -t whole < <(components_except "${sampled_components[@]}")
-    mapfile -t fuzzers < <(fuzzers_except "${run_fuzzers[@]}")
-    build_for_address_sanitizer
+    mapfile -t fuzzers < <(fuzzer_names)
+    need_all_for_tests
+    build asan --target "${whole[@]/#/tests_of_}" piccolo piccolo-run posix_subject "${fuzzers[@]/%/_fuzzer}"
     build_product piccolo
     run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" -E "^($tests_of_checks)\$" || status=1
-    run_ctest asan -R "^($real_store_tests)\$" || status=1
+    run_ctest asan -R "^($real_store_tests|$run_sample)\$" || status=1
     build/asan/bin/piccolo sim --seeds 1..100 --shard none || status=1
     build/asan/bin/piccolo sim --world store --seeds 1..20 --shard none || status=1
     tests/compilers/same_hashes build/{release,asan}/bin/piccolo 3 || status=1
-    replay_fuzzers "${fuzzers[@]}" || status=1
+    tests/fuzz.sh build/asan "${fuzzers[*]}" -runs=500 -seed=1 || status=1 # their corpora, and a few variations
     return "$status"
 }
 
@@ -64,16 +46,9 @@ sanitize() {
     [[ $* == address ]] || sanitize_thread
 }
 
-test_sanitize_run() {
-    local status=0
-    need_all_for_tests
-    build asan --target piccolo piccolo-run posix_subject "${run_fuzzers[@]/%/_fuzzer}"
-    run_ctest asan -R "^($run_sample)\$" || status=1
-    replay_fuzzers "${run_fuzzers[@]}" || status=1
-    return "$status"
-}
+test_asan() { sanitize_address; }
 
-# The scripts of tests/run take most of the time of all tests, and `sanitize-run` has a sample of them.
+# The scripts of tests/run take most of the time of all tests, so this only runs the sample of them.
 test_sanitizers() {
     need_all_for_tests
     build ubsan
@@ -95,5 +70,5 @@ test_fuzz() {
     [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ ]] || die "'fuzz' takes a number of seconds: ./dev test-long fuzz -- 600"
     need "${build_packages[@]}" "${test_packages[@]}"
     build fuzz --target fuzzers
-    tests/fuzz.sh build/fuzz "$(fuzzers_except)" "-max_total_time=$seconds"
+    tests/fuzz.sh build/fuzz "$(fuzzer_names)" "-max_total_time=$seconds"
 }
