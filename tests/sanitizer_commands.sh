@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # the lists of packages are those of dev
 # `./dev sanitize`, and the long tests with sanitizers. `dev` reads this file.
 
-# ASan runs only the samples below of these components. It runs the tests of all others, and so of each new one.
+# For these components, ASan runs only the samples below. It runs all tests of every other component, including new ones.
 sampled_components=(net_sim web sim frameworks reports posix programs images store_world store_real cli examples stored docs tools)
 # These test the compiler's errors, or the checks and tools of a world. Their production code also runs in the other tests.
 tests_of_checks='.*:misuse|unit:task: .*|replication:(feature_)?mistakes_test|raft:explore_test|node: sim_config'
@@ -48,7 +48,7 @@ sanitize() {
 
 test_asan() { sanitize_address; }
 
-# The scripts of tests/run take most of the time of all tests, so this only runs the sample of them.
+# The scripts of tests/run take most of the time of all tests, so this only runs those in `run_sample`.
 test_sanitizers() {
     need_all_for_tests
     build ubsan

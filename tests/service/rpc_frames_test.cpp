@@ -1,5 +1,5 @@
 // Gives generated frames to the target of the fuzzer, which asserts that a server and a peer end
-// well.
+// well. A failed assertion aborts, so rapidcheck cannot shrink it, but the fixed seed repeats it.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +17,7 @@ namespace {
 
 using rpc::detail::Frame;
 using rpc::detail::Kind;
+using rpc::detail::Origin;
 
 std::string any_frame() {
   const auto body = *rc::gen::oneOf(rc::gen::element<std::string>("\x80", "\x61x"),
@@ -26,7 +27,8 @@ std::string any_frame() {
               .id = *rc::gen::element<std::uint64_t>(0, 1, 1, 1, 2, 3),
               .timeout_ms = *rc::gen::arbitrary<std::uint32_t>(),
               .name = name,
-              .code = *rc::gen::arbitrary<std::uint16_t>(),
+              .origin = *rc::gen::element(Origin::rpc, Origin::posix, Origin::piccolo),
+      .code = *rc::gen::arbitrary<std::uint16_t>(),
               .credit_bytes = *rc::gen::arbitrary<std::uint32_t>()};
   if (frame.is_request() || frame.kind == Kind::reply || frame.kind == Kind::data)
     frame.body = body;
