@@ -289,15 +289,14 @@ TEST_CASE(
   CHECK(losses_of_writer(100'000, [](World&) {}).empty());
 }
 
-TEST_CASE("a connected host outlasts any denial of its name, and half an answer for a while") {
+TEST_CASE("a connected host outlasts any denial of its name, or of its address family") {
   const auto with_name = [](NameTrouble::What what, Duration time) {
     return losses_of_writer(
         1, [=](World& world) { world.inject(NameTrouble{1, what}).heal_at(world.now() + time); });
   };
   CHECK(with_name(NameTrouble::What::unknown, 5min).empty());
   CHECK(with_name(NameTrouble::What::unanswered, 5min).empty());
-  CHECK(with_name(NameTrouble::What::no_ipv4, 50s).empty());
-  CHECK(!with_name(NameTrouble::What::no_ipv4, 2min).empty());
+  CHECK(with_name(NameTrouble::What::no_ipv4, 9min).empty());
 }
 
 Task<void> listen_by_name(Env& env, std::string& result) {

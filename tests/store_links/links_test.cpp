@@ -161,7 +161,7 @@ void start_pair(World& world, Server& n1, Server& n2) {
   }
 }
 
-TEST_CASE("links: a connection outlasts DNS answers that lack its address family, for a minute") {
+TEST_CASE("links: a connection outlasts DNS answers that lack its address family") {
   const auto changes_with = [](NameTrouble::What what, Duration time) {
     Server n1(11);
     Server n2(12);
@@ -174,10 +174,8 @@ TEST_CASE("links: a connection outlasts DNS answers that lack its address family
     return n1.changes;
   };
   using Changes = std::vector<std::string>;
-  CHECK(changes_with(NameTrouble::What::no_ipv4, seconds(50)) == Changes{"n2:7000 up"});
   CHECK(changes_with(NameTrouble::What::no_ipv6, seconds(80)) == Changes{"n2:7000 up"});
-  CHECK(changes_with(NameTrouble::What::no_ipv4, seconds(80)) ==
-        Changes{"n2:7000 up", "n2:7000 down", "n2:7000 up"});
+  CHECK(changes_with(NameTrouble::What::no_ipv4, seconds(80)) == Changes{"n2:7000 up"});
 }
 
 TEST_CASE("links: a member is reached although lookups take longer than `connect_timeout`") {

@@ -118,7 +118,8 @@ void PeerMember::report_loss(LogLevel level, std::string_view why) {
   if (set_.observer_) set_.observer_(host_, false);
 }
 
-// A connection to the former owner of a name could stay healthy forever.
+// A connection to the former owner of a name could stay healthy forever. Only an answer with the
+// address family in use shows that, because any other one can come from a failed query.
 Task<std::string_view> PeerMember::until_moved() {
   if (is_address_) {
     Changes never;
@@ -126,14 +127,11 @@ Task<std::string_view> PeerMember::until_moved() {
     co_return "";
   }
   const Endpoint remote = remote_.canonical();
-  NameWatch watch(set_.options_.lookup_interval);
   for (;;) {
     const auto slept = co_await env_.clock.sleep_for(families_.pause(env_.clock.now()));
     if (!slept) co_return "";
     const Answer found = co_await look_up(env_, host_, timing_);
-    const NameWatch::Verdict verdict =
-        watch.judge(found, remote.address.family(), true, env_.clock.now());
-    if (verdict != NameWatch::Verdict::current) continue;
+    if (!found || !has_family(*found, remote.address.family())) continue;
     if (std::ranges::count(*found, remote, &Endpoint::canonical) == 0)
       co_return "its name has another address now";
     if (!renew_claim(*found, remote)) co_return "it is connected under another name";

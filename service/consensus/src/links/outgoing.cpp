@@ -142,20 +142,17 @@ Task<std::string> Links::Impl::converse(Member& member, Stream stream) {
 }
 
 // Fails when the name of the member leads to another server. For a while, it could have led here.
-// An answer that lacks the address family of `remote` is probably partial, and only counts once it
-// has lasted.
+// An answer that lacks the address family of `remote` can come from a failed query, so it does not
+// count.
 Task<Result<void>> Links::Impl::watch_name(const HostPort& address, Endpoint remote) {
-  using piccolo::detail::NameWatch;
-  NameWatch watch(options_.timing.idle_timeout);
   for (;;) {
     const auto slept = co_await env_.clock.sleep_for(options_.timing.idle_timeout);
     if (!slept) co_return slept;
     const auto targets = co_await piccolo::detail::look_up(env_, address, options_.timing);
     const auto is_remote = [remote](const Endpoint& each) { return each.canonical() == remote; };
-    const NameWatch::Verdict verdict =
-        watch.judge(targets, remote.address.family(), true, env_.clock.now());
-    const bool has_moved =
-        verdict == NameWatch::Verdict::current && std::ranges::none_of(*targets, is_remote);
+    const bool has_moved = targets &&
+                           piccolo::detail::has_family(*targets, remote.address.family()) &&
+                           std::ranges::none_of(*targets, is_remote);
     if (has_moved) co_return failure(std::errc::address_not_available);
   }
 }
