@@ -22,6 +22,7 @@ struct Base {
   auto fields() { return std::tie(); }
 };
 struct Plain : Add { int since = 2; };
+class Hidden : public Add { static constexpr int since = 2; };
 struct Called : Add { static int since(); };
 struct Loose : Add { piccolo::replication::Watch watch; };
 struct Awaited : Wait { static constexpr std::string_view name = "Awaited"; };
@@ -74,6 +75,7 @@ NEAR_MISSES = {
     "void upgrade(std::uint32_t); int version = 2; auto fields() { return std::tie(version); }": NO_VERSION,
     "using Commands = std::tuple<Plain>; int apply(const Plain&);": SINCE,
     "using Queries = std::tuple<Called>; int query(const Called&) const;": SINCE,
+    "using Commands = std::tuple<Hidden>; int apply(const Hidden&);": "a private `since` would be ignored",
     "Deadline next_timer() const; void on_timer(const Context&);": TIMERS,
     "Deadline next_timer(); void on_timer();": TIMERS,
     "static constexpr bool timers = true; Deadline next_timer() const; void on_timer(const Context&);": TIMERS,

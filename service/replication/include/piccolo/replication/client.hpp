@@ -90,7 +90,7 @@ class ClientBase {
   Task<Result<void>> close_session(SaturatedDuration timeout);
 
   // These three take a member's `MemberOptions::address`, and wait until the change is complete.
-  // After a timeout, the leader may still carry it out.
+  // After `outcome_unknown`, as with a timeout, the leader may still carry it out.
   //
   // The new member must be running with an empty directory. It gets the state first, and then
   // votes. If some member's `MemberOptions::members` would become too short, the addition fails

@@ -22,7 +22,7 @@ namespace piccolo::replication::detail {
 // `BothNames<M>`. A virtual destructor could be `final`, which would forbid deriving from `M`.
 struct OptionalNames {
   int version, upgrade, snapshot, restore, sliced_since, applies_during_snapshot;
-  int next_timer, on_timer;
+  int next_timer, on_timer, since;
 };
 template <class M>
 concept CanBeBase = std::is_class_v<M> && !std::is_final_v<M> && !std::has_virtual_destructor_v<M>;
@@ -62,6 +62,9 @@ concept HidesSnapshotConstant =
     (!requires { M::sliced_since; } && !requires { &BothNames<M>::sliced_since; }) ||
     (!requires { M::applies_during_snapshot; } &&
      !requires { &BothNames<M>::applies_during_snapshot; });
+
+template <class R>
+concept HidesSince = !requires { R::since; } && !requires { &BothNames<R>::since; };
 
 template <class M>
 concept UpgradesInCoroutine = HasUpgrade<M> && requires(M& machine, std::uint32_t version) {
@@ -150,6 +153,7 @@ void refuse_near_version() {
 
 template <class R>
 void refuse_near_since() {
+  static_assert(!HidesSince<R>, "a private `since` would be ignored: make it public, or rename it");
   if constexpr (!HasSince<R> && requires { &R::since; }) {
     static_assert(
         detail::can_be_data<R, decltype(&R::since)>(),
