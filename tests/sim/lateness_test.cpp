@@ -7,6 +7,7 @@
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/with_grace.hpp"
 #include "piccolo/core/yield.hpp"
+#include "piccolo/sim/check.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "toy.hpp"
@@ -137,6 +138,20 @@ TEST_CASE("lateness: a timer fires in the middle of another task's work, and the
   toy.scenario.lateness = true;
   toy.scenario.order = ReadyOrder::fifo;
   CHECK(first_failing_seed(toy) == 0);
+}
+
+TEST_CASE("lateness: `--lateness off` turns it off") {
+  const Toy toy = bank_that_never(&Books::was_seen_open);
+  CHECK(sim::check(toy.world, seeds, {"--jobs", "1"}).report().contains("failed `wrong`"));
+  CHECK(sim::check(toy.world, seeds, {"--jobs", "1", "--lateness", "off"}));
+}
+
+TEST_CASE("lateness: a C++ node is also late in a world that can run programs") {
+  Toy toy = bank_that_never(&Books::was_seen_open);
+  toy.world.runs_programs = true;
+  const std::uint64_t seed = first_failing_seed(toy);
+  REQUIRE(seed != 0);
+  CHECK(toy.verdict(seed) == "wrong");
 }
 
 TEST_CASE("lateness: the log also shows it at the beginning and the end of a pause") {

@@ -217,7 +217,7 @@ World& Simulation::Impl::world() {
   if (scenario.link) options.link = *scenario.link;
   if (scenario.disk) options.disk = *scenario.disk;
   if (scenario.order) options.ready_order = *scenario.order;
-  if (!scenario.lateness || policy.runs_programs()) options.lateness = false;
+  if (!scenario.lateness || !policy.has_user_code()) options.lateness = false;
   if (scenario.file_system) options.file_system = scenario.file_system;
   if (scenario.date) options.wall_start = *scenario.date;
   options.events_max = scenario.events_max;
