@@ -82,7 +82,7 @@ inline void until_watches(const Members& members, std::uint64_t count) {
 
 inline std::future<Count> start_watch(Client& client, const AtLeast& watch) {
   return std::async(std::launch::async,
-                    [&client, watch] { return client.read(watch, Duration::max()); });
+                    [&client, watch] { return client.read(watch, std::chrono::seconds::max()); });
 }
 
 // Each thread gets the replies to its own requests, and each command is executed once.

@@ -28,7 +28,8 @@ BOTH_WORLDS("with_grace finishes work after a cancellation, and the task stays c
   Fiber* const fiber = co_await this_fiber();
   fiber->request_cancel();
   fiber->request_cancel();
-  const Result<void> slept = co_await with_grace(env.clock, 1h, env.clock.sleep_for(1ms));
+  const Result<void> slept =
+      co_await with_grace(env.clock, std::chrono::seconds::max(), env.clock.sleep_for(1ms));
   CHECK(outcome(slept) == "ok");
   const Result<int> value = co_await with_grace(env.clock, 1h, slow_seven(env));
   CHECK(value == 7);

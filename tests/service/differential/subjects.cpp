@@ -85,7 +85,7 @@ Task<void> Subjects::open(const Plan& plan) {
   services_.spawn(server_->run(std::move(port), 0s));
   services_.spawn(client_->run());
   echo_.emplace(*client_, Echo());
-  const Result<bool> answered = co_await client_->call(Ping(), Duration::max());
+  const Result<bool> answered = co_await client_->call(Ping(), std::chrono::seconds::max());
   static_cast<void>(answered.value());
 }
 
@@ -169,7 +169,7 @@ Task<Result<void>> Subjects::use(Form form, Subject subject) {
     const Result<std::vector<Endpoint>> found = co_await env_.network.resolve("localhost", 1);
     co_return without_value(found);
   }
-  const Result<bool> answered = co_await client_->call(Ping(), Duration::max());
+  const Result<bool> answered = co_await client_->call(Ping(), std::chrono::seconds::max());
   co_return without_value(answered);
 }
 
