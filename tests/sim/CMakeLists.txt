@@ -43,7 +43,7 @@ piccolo_test(sim_tests
     task_report_test.cpp
     themes_test.cpp
     transactions_test.cpp
-  LIBRARIES piccolo::echo_world fmt::fmt
+  LIBRARIES piccolo::echo_world piccolo::program_file fmt::fmt
   COST 40)
 if(uses_libcxx)  # these cases also check what their properties have covered
   set_source_files_properties(linearizability_properties_test.cpp PROPERTIES HEADER_FILE_ONLY ON)
