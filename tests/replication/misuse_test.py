@@ -75,7 +75,7 @@ NEAR_MISSES = {
     "void upgrade(std::uint32_t); int version = 2; auto fields() { return std::tie(version); }": NO_VERSION,
     "using Commands = std::tuple<Plain>; int apply(const Plain&);": SINCE,
     "using Queries = std::tuple<Called>; int query(const Called&) const;": SINCE,
-    "using Commands = std::tuple<Hidden>; int apply(const Hidden&);": "a private `since` would be ignored",
+    "using Commands = std::tuple<Hidden>; int apply(const Hidden&);": "would be ignored: make it public",
     "Deadline next_timer() const; void on_timer(const Context&);": TIMERS,
     "Deadline next_timer(); void on_timer();": TIMERS,
     "static constexpr bool timers = true; Deadline next_timer() const; void on_timer(const Context&);": TIMERS,
