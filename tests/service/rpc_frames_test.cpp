@@ -28,7 +28,7 @@ std::string any_frame() {
               .timeout_ms = *rc::gen::arbitrary<std::uint32_t>(),
               .name = name,
               .origin = *rc::gen::element(Origin::rpc, Origin::posix, Origin::piccolo),
-      .code = *rc::gen::arbitrary<std::uint16_t>(),
+              .code = *rc::gen::arbitrary<std::uint16_t>(),
               .credit_bytes = *rc::gen::arbitrary<std::uint32_t>()};
   if (frame.is_request() || frame.kind == Kind::reply || frame.kind == Kind::data)
     frame.body = body;
